@@ -69,6 +69,7 @@ class EveryCallIT extends HealthyCluster {
             "ListTopics",
             "LookupOffsets",
             "OpenProducer",
+            "PublishBatches",
             "PublishStream",
             "ReadStream",
             "Receive",

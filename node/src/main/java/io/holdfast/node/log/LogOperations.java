@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
@@ -13,6 +14,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.StreamOperation;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.DescribeProducerRequest;
 import io.holdfast.v1.DescribeProducerResponse;
@@ -59,13 +61,21 @@ public final class LogOperations {
                 .unary(LogServiceGrpc.getOpenProducerMethod(), this::openProducer)
                 .unary(LogServiceGrpc.getDescribeProducerMethod(), this::describeProducer)
                 .unary(LogServiceGrpc.getPublishMethod(), records::publish)
-                .streaming(
-                        LogServiceGrpc.getPublishStreamMethod(),
-                        (context, to) -> new PublishStreamCall(context, to, node, publisher))
+                .streaming(LogServiceGrpc.getPublishStreamMethod(), publishing(PublishMessages.SINGLE))
+                .streaming(LogServiceGrpc.getPublishBatchesMethod(), publishing(PublishMessages.SEVERAL))
                 .unary(LogServiceGrpc.getReadMethod(), this::read)
                 .streaming(LogServiceGrpc.getReadStreamMethod(), (context, to) -> new ReadStreamCall(to, node, reads))
                 .unary(LogServiceGrpc.getLookupOffsetsMethod(), this::lookupOffsets)
                 .build();
+    }
+
+    private <Q, R> StreamOperation<Q, R> publishing(PublishMessages<Q, R> messages) {
+        return (context, to) -> new PublishStreamCall<>(
+                messages,
+                to,
+                new StreamedBatches(context, node, publisher)::publish,
+                Timer.of(node.timer()),
+                node.metrics().publishStreams);
     }
 
     private CompletableFuture<OpenProducerResponse> openProducer(RequestContext context, OpenProducerRequest request) {

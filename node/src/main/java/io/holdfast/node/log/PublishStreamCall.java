@@ -1,46 +1,43 @@
 package io.holdfast.node.log;
 
-import com.google.protobuf.ByteString;
+import com.codahale.metrics.Counter;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.proposal.AppendResult;
-import io.holdfast.consensus.proposal.BatchAppend.Terms;
-import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.Timer;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.Headers;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
-import io.holdfast.v1.BatchStored;
-import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
-import io.holdfast.v1.Sequence;
-import io.holdfast.v1.TopicPartition;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
- * One PublishStream call. It processes requests in order. It reads no further requests while {@link #REQUESTS_MAX} requests or
- * {@link #BYTES_MAX} bytes are unanswered. A client that does not read its answers therefore uses a limited amount of memory.
+ * One call of PublishStream or PublishBatches. It processes batches in order. It reads no further requests while {@link #BATCHES_MAX} batches
+ * or {@link #BYTES_MAX} bytes are unanswered. A client that does not read its answers therefore uses a limited amount of memory.
+ *
+ * <p>The results of a request wait for each other, so that they share a response. They wait at most {@link #COLLECT_NANOS}: a partition
+ * without a majority must not hold back the others.
  */
-final class PublishStreamCall implements StreamObserver<PublishStreamRequest> {
-    private static final int REQUESTS_MAX = 4096;
+final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
+    private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final int BATCHES_MAX = 4096;
     private static final long BYTES_MAX = 8 << 20;
     private static final int ASKED_FOR_BYTES = 4 << 20;
     private static final int ASKED_FOR_MIN = 4;
     private static final int ASKED_FOR_MAX = 64;
 
-    private final RequestContext context;
-    private final ServerCallStreamObserver<PublishStreamResponse> to;
-    private final NodeContext node;
-    private final BatchPublisher publisher;
-    private final ProducerAccess producers;
+    private final PublishMessages<Q, R> messages;
+    private final ServerCallStreamObserver<R> to;
+    private final Function<PublishStreamRequest, CompletableFuture<PublishStreamResponse>> store;
+    private final Timer timer;
+    private final Counter openStreams;
     private final Deque<Answer> answers = new ArrayDeque<>();
     private int unanswered;
     private long unansweredBytes;
@@ -49,22 +46,24 @@ final class PublishStreamCall implements StreamObserver<PublishStreamRequest> {
     /** How many requests to request at a time: as many as fit into {@link #ASKED_FOR_BYTES} at the size of the latest one. */
     private int askedForAtOnce = ASKED_FOR_MIN;
 
+    private boolean isTimerSet;
     private boolean halfClosed;
     private boolean closed;
 
     private record Answer(PublishStreamResponse response, int requestBytes) {}
 
     PublishStreamCall(
-            RequestContext context,
-            ServerCallStreamObserver<PublishStreamResponse> to,
-            NodeContext node,
-            BatchPublisher publisher) {
-        this.context = context;
+            PublishMessages<Q, R> messages,
+            ServerCallStreamObserver<R> to,
+            Function<PublishStreamRequest, CompletableFuture<PublishStreamResponse>> store,
+            Timer timer,
+            Counter openStreams) {
+        this.messages = messages;
         this.to = to;
-        this.node = node;
-        this.publisher = publisher;
-        this.producers = new ProducerAccess(node.access());
-        node.metrics().publishStreams.inc();
+        this.store = store;
+        this.timer = timer;
+        this.openStreams = openStreams;
+        openStreams.inc();
         to.disableAutoRequest();
         to.setOnReadyHandler(this::send);
         to.setOnCancelHandler(this::close);
@@ -72,7 +71,7 @@ final class PublishStreamCall implements StreamObserver<PublishStreamRequest> {
     }
 
     private synchronized void requestMore() {
-        boolean room = unanswered < REQUESTS_MAX && unansweredBytes < BYTES_MAX;
+        boolean room = unanswered < BATCHES_MAX && unansweredBytes < BYTES_MAX;
         if (!closed && !halfClosed && room && askedFor <= askedForAtOnce / 2) {
             to.request(askedForAtOnce - askedFor);
             askedFor = askedForAtOnce;
@@ -80,76 +79,62 @@ final class PublishStreamCall implements StreamObserver<PublishStreamRequest> {
     }
 
     @Override
-    public void onNext(PublishStreamRequest request) {
-        int bytes = request.getBatch().size();
-        synchronized (this) {
-            askedFor--;
-            askedForAtOnce = Math.max(ASKED_FOR_MIN, Math.min(ASKED_FOR_MAX, ASKED_FOR_BYTES / Math.max(1, bytes)));
-            unanswered++;
-            unansweredBytes += bytes;
+    public void onNext(Q request) {
+        List<PublishStreamRequest> batches = messages.batches().apply(request);
+        if (!admit(batches)) {
+            return;
         }
-        CompletableFuture<BatchStored> result;
-        try {
-            result = store(request);
-        } catch (Refusal e) {
-            result = CompletableFuture.failedFuture(e);
+        AtomicInteger left = new AtomicInteger(batches.size());
+        for (PublishStreamRequest batch : batches) {
+            int bytes = batch.getBatch().size();
+            store.apply(batch).thenAccept(result -> answer(new Answer(result, bytes), left.decrementAndGet() == 0));
         }
-        result.whenComplete((stored, failure) -> {
-            PublishStreamResponse.Builder answer =
-                    PublishStreamResponse.newBuilder().setCorrelationId(request.getCorrelationId());
-            if (failure == null) {
-                answer.setStored(stored);
-            } else {
-                answer.setError(Errors.item(failure));
-            }
-            synchronized (this) {
-                answers.add(new Answer(answer.build(), bytes));
-            }
-            send(); // runs on the apply thread, so it only passes the answer to the connection
-        });
         requestMore();
     }
 
-    private CompletableFuture<BatchStored> store(PublishStreamRequest request) {
-        TopicPartition partition = request.getPartition();
-        node.access().check(context.principal(), Need.topic(Action.ACTION_PUBLISH, partition.getTopic()));
-        GroupId group = node.state().group(partition);
-        ByteBuffer batch = request.getBatch().asReadOnlyByteBuffer();
-        Sequence sequence = request.hasSequence() ? request.getSequence() : null;
-        Terms terms = Terms.NONE
-                .withUser(producers.check(context.principal(), sequence))
-                .withAdmitted(context.isCounted())
-                .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
-                .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
-        return publisher
-                .take(group, batch, sequence, terms, request.getScheduled())
-                .thenApply(taken -> stored(group, taken.checkedWhole()));
+    /** Counts the batches as unanswered. Returns false if the call has ended, or ends because they are too many. */
+    private synchronized boolean admit(List<PublishStreamRequest> batches) {
+        if (closed) {
+            return false;
+        }
+        if (batches.size() > messages.countMax()) {
+            close();
+            to.onError(Errors.status(Refusal.invalid(
+                            "send at most " + messages.countMax() + " batches in a request, not " + batches.size())
+                    .withUnknownOutcome()));
+            return false;
+        }
+        int bytes = 0;
+        for (PublishStreamRequest batch : batches) {
+            bytes += batch.getBatch().size();
+        }
+        askedFor--;
+        int most = Math.min(ASKED_FOR_MAX, BATCHES_MAX / messages.countMax());
+        askedForAtOnce = Math.max(ASKED_FOR_MIN, Math.min(most, ASKED_FOR_BYTES / Math.max(1, bytes)));
+        unanswered += batches.size();
+        unansweredBytes += bytes;
+        return true;
     }
 
-    private BatchStored stored(GroupId group, BatchPublisher.Taken taken) {
-        AppendResult last = taken.last();
-        BatchStored.Builder stored = BatchStored.newBuilder()
-                .setHeader(node.headers()
-                        .header()
-                        .setSessionToken(Headers.token(ByteString.EMPTY, group, last.highWatermark())))
-                .setAppendTime(Headers.timestamp(last.appendTimeMs()));
-        List<PublishResult> singles = taken.singles();
-        return singles != null
-                ? stored.setRecordCount(singles.size()).addAllResults(singles).build()
-                : stored.setFirstOffset(last.firstOffset())
-                        .setRecordCount(last.recordCount())
-                        .setDuplicate(last.duplicate())
-                        .setOffsetUnknown(last.offsetUnknown())
-                        .setAlreadyStored(last.alreadyStored())
-                        .build();
+    /** Runs on the apply thread, so it only passes the answer to the connection. */
+    private synchronized void answer(Answer answer, boolean isLastOfRequest) {
+        answers.add(answer);
+        if (isLastOfRequest) {
+            send();
+        } else if (!isTimerSet) {
+            isTimerSet = true;
+            timer.schedule(this::stopCollecting, COLLECT_NANOS);
+        }
+    }
+
+    private synchronized void stopCollecting() {
+        isTimerSet = false;
+        send();
     }
 
     private synchronized void send() {
-        while (!closed && to.isReady() && !answers.isEmpty()) {
-            Answer answer = answers.remove();
-            to.onNext(answer.response);
-            unanswered--;
-            unansweredBytes -= answer.requestBytes;
+        while (!closed && !answers.isEmpty() && to.isReady()) {
+            to.onNext(messages.response().apply(takeResults()));
         }
         if (closed) {
             answers.clear();
@@ -159,6 +144,23 @@ final class PublishStreamCall implements StreamObserver<PublishStreamRequest> {
             close();
             to.onCompleted();
         }
+    }
+
+    /** Takes as many results as fit into a response; at least one. */
+    private List<PublishStreamResponse> takeResults() {
+        List<PublishStreamResponse> results = new ArrayList<>();
+        int bytes = 0;
+        while (!answers.isEmpty() && results.size() < messages.countMax()) {
+            bytes += answers.element().response.getSerializedSize();
+            if (bytes > RESPONSE_BYTES_MAX && !results.isEmpty()) {
+                break;
+            }
+            Answer answer = answers.remove();
+            results.add(answer.response);
+            unanswered--;
+            unansweredBytes -= answer.requestBytes;
+        }
+        return results;
     }
 
     @Override
@@ -175,7 +177,7 @@ final class PublishStreamCall implements StreamObserver<PublishStreamRequest> {
     private synchronized void close() {
         if (!closed) {
             closed = true;
-            node.metrics().publishStreams.dec();
+            openStreams.dec();
         }
     }
 }

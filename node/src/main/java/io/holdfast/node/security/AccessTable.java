@@ -78,6 +78,7 @@ final class AccessTable {
                 topic(ACTION_DESCRIBE, one -> one.getPartition().getTopic()));
         put(LogServiceGrpc.getPublishMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));
         put(LogServiceGrpc.getPublishStreamMethod(), refusesSingleItems());
+        put(LogServiceGrpc.getPublishBatchesMethod(), refusesSingleItems());
         put(
                 LogServiceGrpc.getReadMethod(),
                 topic(ACTION_CONSUME, one -> one.getPartition().getTopic()));
