@@ -3,6 +3,7 @@ package io.holdfast.client;
 import com.google.protobuf.ByteString;
 import io.holdfast.client.RoutingCache.PartitionKey;
 import io.holdfast.client.grpc.GrpcErrors;
+import io.holdfast.v1.PublishBatchesResponse;
 import io.holdfast.v1.PublishStreamResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,8 @@ final class BatchSender {
     /** Until {@link #flushed}, batches do not wait for more records. */
     void flush() {
         flushing = true;
-        accumulator.buffers().forEach(this::pump);
+        accumulator.buffers().forEach(this::collect);
+        streams.values().forEach(PublishConnection::send);
     }
 
     void flushed() {
@@ -72,6 +74,14 @@ final class BatchSender {
 
     /** Sends the batches of a buffer that can be sent now. */
     void pump(PartitionBuffer buffer) {
+        if (mayHaveSomethingToSend(buffer)) {
+            collect(buffer);
+            streams.values().forEach(PublishConnection::sendWhenDue);
+        }
+    }
+
+    /** Adds these batches to the next message for their node. */
+    private void collect(PartitionBuffer buffer) {
         while (!closed && mayHaveSomethingToSend(buffer)) {
             long now = System.nanoTime();
             if (buffer.waitNanos(now) > 0) {
@@ -98,7 +108,7 @@ final class BatchSender {
                 return;
             }
             buffer.leader(routes.leader(buffer.key().topic(), buffer.key().partition()));
-            stream(address).send(batch, identity);
+            stream(address).add(batch, identity);
         }
     }
 
@@ -121,16 +131,23 @@ final class BatchSender {
 
     private void wakeIn(PartitionBuffer buffer, long nanos) {
         if (buffer.mayScheduleWake()) {
-            timer.schedule(
-                    () -> {
-                        synchronized (lock) {
-                            buffer.woken();
-                            pump(buffer);
-                        }
-                    },
-                    nanos,
-                    TimeUnit.NANOSECONDS);
+            later(nanos, () -> {
+                buffer.woken();
+                pump(buffer);
+            });
         }
+    }
+
+    /** Runs a task with the lock, after this time. */
+    void later(long nanos, Runnable task) {
+        timer.schedule(
+                () -> {
+                    synchronized (lock) {
+                        task.run();
+                    }
+                },
+                nanos,
+                TimeUnit.NANOSECONDS);
     }
 
     private PublishConnection stream(String address) {
@@ -176,39 +193,43 @@ final class BatchSender {
         }
     }
 
-    void answered(PublishConnection stream, PublishStreamResponse response) {
-        PendingBatch batch;
-        HoldfastException failure = null;
+    void answered(PublishConnection stream, PublishBatchesResponse response) {
+        List<Runnable> reports = new ArrayList<>(response.getResultsCount());
         synchronized (lock) {
-            batch = stream.take(response.getCorrelationId());
-            if (batch == null) {
-                return;
-            }
-            PartitionBuffer buffer = batch.buffer();
-            batch.notInFlight();
-            if (response.hasStored()) {
-                buffer.succeeded(System.nanoTime() - batch.sentNanos());
-                tokens.put(buffer.key(), response.getStored().getHeader().getSessionToken());
-                accumulator.remove(batch);
-                batch.stored();
-            } else {
-                HoldfastException error = GrpcErrors.of(response.getError());
-                if (error.outcome() != WriteOutcome.NOT_APPLIED) {
-                    batch.maybeStored();
-                }
-                failure = refused(buffer, batch, stream, error);
-                if (failure != null) {
-                    failure = batch.end(failure);
-                    accumulator.remove(batch);
+            for (PublishStreamResponse result : response.getResultsList()) {
+                PendingBatch batch = stream.take(result.getCorrelationId());
+                if (batch != null) {
+                    evaluate(batch, stream, result, reports);
+                    collect(batch.buffer());
                 }
             }
-            pump(buffer);
+            streams.values().forEach(PublishConnection::sendWhenDue);
         }
-        HoldfastException end = failure;
-        if (response.hasStored()) {
-            tell(() -> batch.results().succeed(response.getStored()));
-        } else if (end != null) {
-            tell(() -> batch.results().fail(end));
+        reports.forEach(this::tell);
+    }
+
+    /** @param reports receives what to tell the senders of the records, unless the batch will be sent again */
+    private void evaluate(
+            PendingBatch batch, PublishConnection stream, PublishStreamResponse result, List<Runnable> reports) {
+        PartitionBuffer buffer = batch.buffer();
+        batch.notInFlight();
+        if (result.hasStored()) {
+            buffer.succeeded(System.nanoTime() - batch.sentNanos());
+            tokens.put(buffer.key(), result.getStored().getHeader().getSessionToken());
+            accumulator.remove(batch);
+            batch.stored();
+            reports.add(() -> batch.results().succeed(result.getStored()));
+            return;
+        }
+        HoldfastException error = GrpcErrors.of(result.getError());
+        if (error.outcome() != WriteOutcome.NOT_APPLIED) {
+            batch.maybeStored();
+        }
+        HoldfastException failure = refused(buffer, batch, stream, error);
+        if (failure != null) {
+            HoldfastException end = batch.end(failure);
+            accumulator.remove(batch);
+            reports.add(() -> batch.results().fail(end));
         }
     }
 

@@ -11,20 +11,16 @@ final class EagerBatches {
     static final int MOST = 5;
     /** As many batches are sent early as are answered within this time. */
     private static final long WORTH_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** Weight of the latest answer in the running mean. */
-    private static final double SHARE = 0.125;
-    /** Longer answer times count as this, so that an exception, such as the loss of a leader, does not affect the mean for long. */
-    private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private double answerNanos = WORTH_NANOS;
+    private final AnswerTime answerTime = new AnswerTime(WORTH_NANOS);
 
     /** Records the time that an answer took. */
     void answered(long nanos) {
-        answerNanos += SHARE * (Math.min(ANSWER_NANOS_MAX, nanos) - answerNanos);
+        answerTime.add(nanos);
     }
 
     /** At least 1. */
     int most() {
-        return (int) Math.max(1, Math.min(MOST, WORTH_NANOS / answerNanos));
+        return (int) Math.max(1, Math.min(MOST, WORTH_NANOS / answerTime.nanos()));
     }
 }

@@ -22,6 +22,8 @@ import io.holdfast.v1.Node;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.Ownership;
+import io.holdfast.v1.PublishBatchesRequest;
+import io.holdfast.v1.PublishBatchesResponse;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.QueueServiceGrpc;
@@ -174,8 +176,26 @@ final class ScriptedNode implements AutoCloseable {
         }
 
         @Override
-        public StreamObserver<PublishStreamRequest> publishStream(StreamObserver<PublishStreamResponse> to) {
-            return each(request -> publish.accept(request, to));
+        public StreamObserver<PublishBatchesRequest> publishBatches(StreamObserver<PublishBatchesResponse> to) {
+            StreamObserver<PublishStreamResponse> results = new StreamObserver<>() {
+                @Override
+                public void onNext(PublishStreamResponse result) {
+                    to.onNext(PublishBatchesResponse.newBuilder()
+                            .addResults(result)
+                            .build());
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    to.onError(failure);
+                }
+
+                @Override
+                public void onCompleted() {
+                    to.onCompleted();
+                }
+            };
+            return each(request -> request.getBatchesList().forEach(batch -> publish.accept(batch, results)));
         }
 
         @Override
