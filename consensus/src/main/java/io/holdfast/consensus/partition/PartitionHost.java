@@ -16,6 +16,7 @@ import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.LogSettings;
+import io.holdfast.storage.log.WriteBuffers;
 import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -35,6 +36,7 @@ import java.util.function.LongSupplier;
  */
 public final class PartitionHost {
     private static final long CHECKPOINT_SECONDS = 10;
+    private static final int BUFFERED_SEGMENTS_MAX = 2048;
 
     private final GroupHost groups;
     private final Path folder;
@@ -84,7 +86,8 @@ public final class PartitionHost {
         this.addressOf = addressOf;
         this.clockMs = clockMs;
         this.settings = settings;
-        this.logSettings = new LogSettings(settings.segmentBytesMax());
+        this.logSettings = new LogSettings(
+                settings.segmentBytesMax(), new WriteBuffers(groups.hasSharedLog() ? BUFFERED_SEGMENTS_MAX : 0));
         this.nodeBudget = new ByteBudget(settings.nodeBytesInFlightMax());
         this.pacing = groups.hasSharedLog()
                 ? EntryPacing.unlimited(Timer.of(timer))

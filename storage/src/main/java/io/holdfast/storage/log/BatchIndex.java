@@ -21,13 +21,11 @@ import java.util.function.ToLongFunction;
 final class BatchIndex implements Closeable {
     private static final int ENTRIES_PER_READ = 64;
 
-    private final Path file;
-    private final FileChannel channel;
+    private final GrowingFile file;
     private volatile long count;
 
     private BatchIndex(Path file, FileChannel channel, long count) {
-        this.file = file;
-        this.channel = channel;
+        this.file = new GrowingFile(file, channel, count * BatchEntry.BYTES);
         this.count = count;
     }
 
@@ -47,15 +45,11 @@ final class BatchIndex implements Closeable {
     }
 
     Path file() {
-        return file;
+        return file.path();
     }
 
-    void append(BatchEntry entry) throws IOException {
-        ByteBuffer bytes = entry.encode();
-        long at = count * BatchEntry.BYTES;
-        while (bytes.hasRemaining()) {
-            at += channel.write(bytes, at);
-        }
+    void append(BatchEntry entry, WriteBuffers buffers) throws IOException {
+        file.append(buffers.indexEntries, entry.encode());
         count++;
     }
 
@@ -70,11 +64,11 @@ final class BatchIndex implements Closeable {
             return List.of();
         }
         ByteBuffer bytes = ByteBuffer.allocate(n * BatchEntry.BYTES);
-        Segment.readFully(channel, bytes, ordinal * BatchEntry.BYTES, file);
+        file.read(bytes, ordinal * BatchEntry.BYTES);
         List<BatchEntry> entries = new ArrayList<>(n);
         for (int i = 0; i < n; i++) {
             bytes.position(i * BatchEntry.BYTES);
-            entries.add(BatchEntry.decode(bytes, file + " entry " + (ordinal + i)));
+            entries.add(BatchEntry.decode(bytes, file() + " entry " + (ordinal + i)));
         }
         return entries;
     }
@@ -95,11 +89,11 @@ final class BatchIndex implements Closeable {
     }
 
     void force() throws IOException {
-        channel.force(false);
+        file.force();
     }
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        file.close();
     }
 }

@@ -21,7 +21,7 @@ final class FrameWriter {
     private final SegmentList segments;
     private final PendingFrames pending;
     private final FlushQueue flushes;
-    private final long segmentBytesMax;
+    private final LogSettings settings;
     /** Held while a frame is written, so that a segment can be closed to further frames. */
     private final Object writing = new Object();
     /** Segments up to this number accept no more frames. Changed with {@code writing} held. */
@@ -30,11 +30,11 @@ final class FrameWriter {
     private volatile long bytesWritten;
 
     /** @param sealedTo number of the last segment that accepts no more frames, or -1 */
-    FrameWriter(SegmentList segments, PendingFrames pending, FlushQueue flushes, long segmentBytesMax, long sealedTo) {
+    FrameWriter(SegmentList segments, PendingFrames pending, FlushQueue flushes, LogSettings settings, long sealedTo) {
         this.segments = segments;
         this.pending = pending;
         this.flushes = flushes;
-        this.segmentBytesMax = segmentBytesMax;
+        this.settings = settings;
         this.sealedTo = sealedTo;
     }
 
@@ -50,7 +50,7 @@ final class FrameWriter {
             flushes.checkUsable();
             synchronized (writing) {
                 Segment segment = segmentFor(id);
-                long position = segment.write(FrameHeader.of(id, payload), payload);
+                long position = segment.write(FrameHeader.of(id, payload), payload, WriteBuffers.NONE);
                 pending.add(new PendingFrame(id, segment, position, payload.remaining(), payload));
                 long bytes = FrameHeader.BYTES + payload.remaining();
                 bytesWritten += bytes;
@@ -78,7 +78,7 @@ final class FrameWriter {
         long position;
         synchronized (writing) {
             segment = segmentFor(id);
-            position = segment.write(FrameHeader.of(id, payload), payload);
+            position = segment.write(FrameHeader.of(id, payload), payload, settings.buffers());
             pending.add(new PendingFrame(id, segment, position, payload.remaining(), payload));
             bytesWritten += FrameHeader.BYTES + payload.remaining();
         }
@@ -94,7 +94,7 @@ final class FrameWriter {
         }
         Segment last = current.get(current.size() - 1);
         // After a truncation, an index can be lower than the first one of the segment. That also ends the segment.
-        if (last.size() < segmentBytesMax && !isSealed(last) && last.firstIndex() <= id.index()) {
+        if (last.size() < settings.segmentBytesMax() && !isSealed(last) && last.firstIndex() <= id.index()) {
             return last;
         }
         // A rewritten segment has the number of its first source. Files of the other sources may still exist.

@@ -13,6 +13,7 @@ final class LogApplier {
     private final PendingFrames pending;
     private final LogOffsets offsets;
     private final FlushQueue flushes;
+    private final WriteBuffers buffers;
     private LogCheckpoint checkpointed;
 
     LogApplier(
@@ -20,11 +21,13 @@ final class LogApplier {
             PendingFrames pending,
             LogOffsets offsets,
             FlushQueue flushes,
+            WriteBuffers buffers,
             LogCheckpoint checkpoint) {
         this.segments = segments;
         this.pending = pending;
         this.offsets = offsets;
         this.flushes = flushes;
+        this.buffers = buffers;
         this.checkpointed = checkpoint;
     }
 
@@ -37,17 +40,19 @@ final class LogApplier {
         long offset = offsets.next();
         for (AcceptedBatch batch : accepted) {
             frame.segment()
-                    .addEntry(new BatchEntry(
-                            offset,
-                            batch.recordCount(),
-                            batch.skippedRecords(),
-                            frame.payloadPosition() + batch.positionInPayload(),
-                            batch.batchBytes(),
-                            batch.crc(),
-                            id.index(),
-                            id.term(),
-                            appendMs,
-                            frame.length() - batch.positionInPayload() - batch.batchBytes()));
+                    .addEntry(
+                            new BatchEntry(
+                                    offset,
+                                    batch.recordCount(),
+                                    batch.skippedRecords(),
+                                    frame.payloadPosition() + batch.positionInPayload(),
+                                    batch.batchBytes(),
+                                    batch.crc(),
+                                    id.index(),
+                                    id.term(),
+                                    appendMs,
+                                    frame.length() - batch.positionInPayload() - batch.batchBytes()),
+                            buffers);
             offset += batch.recordCount();
         }
         frame.segment().applied(frame.end());

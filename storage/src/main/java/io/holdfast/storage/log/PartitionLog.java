@@ -62,8 +62,8 @@ public final class PartitionLog implements Closeable {
                 .mapToLong(SegmentState::id)
                 .max()
                 .orElse(-1);
-        this.writer = new FrameWriter(segments, pending, flushes, settings.segmentBytesMax(), rewritten);
-        this.applier = new LogApplier(segments, pending, offsets, flushes, checkpoint);
+        this.writer = new FrameWriter(segments, pending, flushes, settings, rewritten);
+        this.applier = new LogApplier(segments, pending, offsets, flushes, settings.buffers(), checkpoint);
         this.reader = new LogReader(segments, offsets);
         this.payloads = new PayloadReader(segments, pending);
     }

@@ -81,7 +81,7 @@ final class RemovedOffsets implements Closeable {
 
     private OffsetSet read(long firstRange, int ranges) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(ranges * BYTES);
-        Segment.readFully(channel, bytes, firstRange * BYTES, file);
+        GrowingFile.readFully(channel, bytes, firstRange * BYTES, file);
         List<OffsetRange> read = new ArrayList<>(ranges);
         for (int at = 0; at < bytes.capacity(); at += BYTES) {
             if (FrameHeader.crc(bytes.slice(at, CRC_AT)) != bytes.getInt(at + CRC_AT)) {

@@ -23,7 +23,6 @@ final class Segment implements Closeable {
     static final String INDEX_SUFFIX = ".index";
     static final String REMOVED_SUFFIX = ".removed";
     static final int HEADER_BYTES = SegmentHeader.BYTES;
-    private static final int READ_BYTES = 128 << 10;
 
     private final SegmentName name;
     private final long firstIndex;
@@ -31,10 +30,8 @@ final class Segment implements Closeable {
     private final long rewrittenTo;
 
     private final Path directory;
-    private final Path file;
-    private final FileChannel channel;
+    private final GrowingFile data;
     private final BatchIndex index;
-    private volatile long size;
     private volatile long appliedBytes;
     private volatile long baseOffset = -1;
     /** Null if no record was removed. */
@@ -53,10 +50,8 @@ final class Segment implements Closeable {
         this.firstIndex = firstIndex;
         this.rewrittenTo = rewrittenTo;
         this.directory = directory;
-        this.file = name.in(directory, DATA_SUFFIX);
-        this.channel = channel;
+        this.data = new GrowingFile(name.in(directory, DATA_SUFFIX), channel, size);
         this.index = index;
-        this.size = size;
         this.appliedBytes = appliedBytes;
     }
 
@@ -71,7 +66,7 @@ final class Segment implements Closeable {
         Path file = name.in(directory, DATA_SUFFIX);
         FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        writeFully(channel, new SegmentHeader(identity, firstIndex).encode(), 0);
+        GrowingFile.writeFully(channel, new SegmentHeader(identity, firstIndex).encode(), 0);
         BatchIndex index = BatchIndex.create(name.in(directory, INDEX_SUFFIX));
         DurableDirectory.force(directory);
         return new Segment(name, firstIndex, rewrittenTo, directory, channel, index, HEADER_BYTES, HEADER_BYTES);
@@ -108,7 +103,7 @@ final class Segment implements Closeable {
                 return null;
             }
             ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-            readFully(channel, header, 0, file);
+            GrowingFile.readFully(channel, header, 0, file);
             header.flip();
             if (state == null && isLast && !SegmentHeader.isIntact(header)) {
                 return null;
@@ -194,7 +189,7 @@ final class Segment implements Closeable {
     }
 
     Path file() {
-        return file;
+        return data.path();
     }
 
     BatchIndex index() {
@@ -207,7 +202,7 @@ final class Segment implements Closeable {
     }
 
     long size() {
-        return size;
+        return data.size();
     }
 
     /** End of the last applied frame. */
@@ -219,28 +214,22 @@ final class Segment implements Closeable {
         appliedBytes = Math.max(appliedBytes, end);
     }
 
-    void addEntry(BatchEntry entry) throws IOException {
-        index.append(entry);
+    void addEntry(BatchEntry entry, WriteBuffers buffers) throws IOException {
+        index.append(entry, buffers);
         if (baseOffset < 0) {
             baseOffset = entry.baseOffset();
         }
     }
 
     /** Appends a frame, which is durable after {@link #force}. Returns the position of its payload. */
-    long write(FrameHeader header, ByteBuffer payload) throws IOException {
-        long at = size;
-        ByteBuffer[] parts = {header.encode(), payload.duplicate()};
-        long end = at + FrameHeader.BYTES + header.length();
-        channel.position(at);
-        while (parts[1].hasRemaining() || parts[0].hasRemaining()) {
-            channel.write(parts);
-        }
-        size = end;
+    long write(FrameHeader header, ByteBuffer payload, WriteBuffers buffers) throws IOException {
+        long at = size();
+        data.append(buffers.frames, header.encode(), payload.duplicate());
         return at + FrameHeader.BYTES;
     }
 
     void force() throws IOException {
-        channel.force(false);
+        data.force();
     }
 
     /** Flushes the index and the removed offsets. */
@@ -254,28 +243,23 @@ final class Segment implements Closeable {
 
     /** Rewrites bytes in place, so that the next {@link #force} flushes them, too. */
     void writeOnceMore(long from, long to) throws IOException {
-        for (long at = from; at < to; at += READ_BYTES) {
-            writeFully(channel, read(at, (int) Math.min(READ_BYTES, to - at)), at);
-        }
+        data.writeOnceMore(from, to);
     }
 
     /** Cuts off everything from this position on. */
     void cutTail(long end) throws IOException {
-        channel.truncate(end);
-        channel.force(false);
-        size = end;
+        data.truncate(end);
+        data.force();
     }
 
     /** The frame header at a position; null if there is no complete one. */
     @Nullable
     FrameHeader headerAt(long position) throws IOException {
-        if (position + FrameHeader.BYTES > size) {
+        if (position + FrameHeader.BYTES > size()) {
             return null;
         }
-        ByteBuffer bytes = ByteBuffer.allocate(FrameHeader.BYTES);
-        readFully(channel, bytes, position, file);
-        FrameHeader header = FrameHeader.decode(bytes.flip());
-        return header == null || position + FrameHeader.BYTES + header.length() > size ? null : header;
+        FrameHeader header = FrameHeader.decode(read(position, FrameHeader.BYTES));
+        return header == null || position + FrameHeader.BYTES + header.length() > size() ? null : header;
     }
 
     ByteBuffer read(long position, int length) throws IOException {
@@ -284,28 +268,8 @@ final class Segment implements Closeable {
 
     ByteBuffer read(long position, int length, ReadMemory memory) throws IOException {
         ByteBuffer bytes = memory.take(length);
-        readFully(channel, bytes, position, file);
+        data.read(bytes, position);
         return bytes.flip();
-    }
-
-    /** Reads in pieces. The JVM copies each of them through memory outside the heap, which should stay in a processor's cache. */
-    static void readFully(FileChannel channel, ByteBuffer into, long position, Path file) throws IOException {
-        long at = position;
-        int limit = into.limit();
-        while (into.position() < limit) {
-            int n = channel.read(into.limit(Math.min(limit, into.position() + READ_BYTES)), at);
-            if (n < 0) {
-                throw new DamagedLogException(file + " ends at " + at + ", " + into.remaining() + " bytes too early");
-            }
-            at += n;
-        }
-    }
-
-    private static void writeFully(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
-        long at = position;
-        while (bytes.hasRemaining()) {
-            at += channel.write(bytes, at);
-        }
     }
 
     void delete() throws IOException {
@@ -315,7 +279,7 @@ final class Segment implements Closeable {
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        data.close();
         index.close();
         RemovedOffsets gone = removed;
         if (gone != null) {
@@ -325,6 +289,6 @@ final class Segment implements Closeable {
 
     @Override
     public String toString() {
-        return file.toString();
+        return file().toString();
     }
 }

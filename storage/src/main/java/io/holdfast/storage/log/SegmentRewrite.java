@@ -195,8 +195,9 @@ public final class SegmentRewrite {
             ByteBuffer batch = bytes.slice(position, entry.batchBytes());
             position += entry.batchBytes();
             RecordBatch.stamp(batch, 0, 0); // the log stores batches without these fields
-            long at = to.write(FrameHeader.of(new FrameId(entry.raftIndex(), entry.term()), batch), batch);
-            to.addEntry(entry.at(at, entry.batchBytes(), entry.batchCrc()));
+            long at = to.write(
+                    FrameHeader.of(new FrameId(entry.raftIndex(), entry.term()), batch), batch, WriteBuffers.NONE);
+            to.addEntry(entry.at(at, entry.batchBytes(), entry.batchCrc()), WriteBuffers.NONE);
         }
     }
 

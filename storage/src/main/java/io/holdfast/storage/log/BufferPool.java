@@ -1,0 +1,35 @@
+package io.holdfast.storage.log;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/** A limited number of equal buffers outside the heap. Each is allocated when it is first needed. Thread-safe. */
+final class BufferPool {
+    private final int bufferBytes;
+    private final Deque<ByteBuffer> free = new ArrayDeque<>();
+    private int unallocated;
+
+    BufferPool(int bufferBytes, int buffersMax) {
+        this.bufferBytes = bufferBytes;
+        this.unallocated = buffersMax;
+    }
+
+    int bufferBytes() {
+        return bufferBytes;
+    }
+
+    /** An empty buffer; null if all are in use. */
+    synchronized @Nullable ByteBuffer take() {
+        if (free.isEmpty() && unallocated > 0) {
+            unallocated--;
+            return ByteBuffer.allocateDirect(bufferBytes);
+        }
+        return free.poll();
+    }
+
+    synchronized void giveBack(ByteBuffer buffer) {
+        free.push(buffer.clear());
+    }
+}
