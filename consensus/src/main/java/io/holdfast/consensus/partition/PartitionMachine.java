@@ -132,6 +132,18 @@ final class PartitionMachine extends GroupMachine {
     }
 
     @Override
+    protected void prepareStore() {
+        PartitionLog open = log;
+        try {
+            if (open != null) {
+                open.prepareCheckpoint();
+            }
+        } catch (IOException e) {
+            // Either this log was closed meanwhile, or it remembers the failure and the checkpoint reports it.
+        }
+    }
+
+    @Override
     protected void store(EntryId appliedUpTo) throws IOException {
         PartitionCheckpoint.Builder checkpoint = PartitionCheckpoint.newBuilder()
                 .setAppliedIndex(appliedUpTo.index())

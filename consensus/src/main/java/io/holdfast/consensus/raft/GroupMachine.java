@@ -80,6 +80,9 @@ public abstract class GroupMachine {
     /** Stores the current state durably, as of this entry. */
     protected abstract void store(EntryId appliedUpTo) throws IOException;
 
+    /** Does work for the next {@link #store} that need not hold up entries. It may block, and must not rely on the state lock. */
+    protected void prepareStore() {}
+
     /** Returns false while a peer is catching up, because the Raft log is purged after a checkpoint, and the peer still needs its entries. */
     protected boolean mayCheckpoint() {
         return true;
@@ -264,6 +267,7 @@ public abstract class GroupMachine {
      * @return the last entry that the checkpoint includes; null if none was stored. The log must keep the entries after it
      */
     public final @Nullable EntryId checkpoint() throws IOException {
+        prepareStore();
         synchronized (stateLock) {
             if (closed || installed || damage != null || lastApplied.index() < 0 || !mayCheckpoint()) {
                 return null;

@@ -69,16 +69,28 @@ final class FlushQueue {
             if (behindBytes + bytes > BEHIND_BYTES_MAX) {
                 return false;
             }
-            behindBytes += bytes;
-            behind.add(segment);
+            leaveBehind(segment, bytes);
             return true;
         }
     }
 
-    /** Includes what an earlier process wrote to the segment in the next flush. */
-    void foundBehind(Segment segment) {
+    /** Leaves bytes that were written to the segment to the next flush, however many they are. */
+    void leaveBehind(Segment segment, long bytes) {
         synchronized (lock) {
+            behindBytes += bytes;
             behind.add(segment);
+        }
+    }
+
+    /** Flushes what was left to a later flush, if that is more than {@link #BEHIND_BYTES_MAX}. */
+    void flushIfFarBehind() throws IOException {
+        synchronized (flushing) {
+            checkUsable();
+            Set<Segment> segments;
+            synchronized (lock) {
+                segments = behindBytes > BEHIND_BYTES_MAX ? takeBehind() : Set.of();
+            }
+            force(segments);
         }
     }
 

@@ -74,16 +74,13 @@ final class FrameWriter {
             return;
         }
         flushes.checkUsable();
-        Segment segment;
-        long position;
         synchronized (writing) {
-            segment = segmentFor(id);
-            position = segment.write(FrameHeader.of(id, payload), payload, settings.buffers());
+            Segment segment = segmentFor(id);
+            long position = segment.write(FrameHeader.of(id, payload), payload, settings.buffers());
             pending.add(new PendingFrame(id, segment, position, payload.remaining(), payload));
-            bytesWritten += FrameHeader.BYTES + payload.remaining();
-        }
-        if (position == Segment.HEADER_BYTES + FrameHeader.BYTES) {
-            flushes.flush(segment); // a segment whose header is incomplete cannot be opened
+            long bytes = FrameHeader.BYTES + payload.remaining();
+            bytesWritten += bytes;
+            flushes.leaveBehind(segment, bytes);
         }
     }
 

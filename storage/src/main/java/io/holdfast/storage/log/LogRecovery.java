@@ -45,6 +45,9 @@ final class LogRecovery {
     /** Missing frames whose payload the Raft log keeps. */
     private final Set<FrameId> lost;
 
+    /** Whether the Raft log expects any frame. If not, nothing after the checkpoint matters, and none of it may be flushed. */
+    private final boolean needsFrames;
+
     private final Map<FrameId, PendingFrame> found = new HashMap<>();
     private final TreeMap<Long, Segment> segments = new TreeMap<>();
     private final List<Cut> cuts = new ArrayList<>();
@@ -65,6 +68,7 @@ final class LogRecovery {
                 .orElse(null);
         this.missing = new HashSet<>(expected.required());
         this.lost = new HashSet<>(expected.kept());
+        this.needsFrames = !missing.isEmpty() || !lost.isEmpty();
     }
 
     void run() throws IOException {
@@ -85,12 +89,15 @@ final class LogRecovery {
                 bytes.segment.writeOnceMore(bytes.from, bytes.to);
             }
             for (Cut cut : cuts) {
-                LOG.info(
+                LOG.debug(
                         "{}: cutting off bytes {} to {}, which belong to no entry",
                         cut.segment,
                         cut.end,
                         cut.segment.size());
                 cut.segment.cutTail(cut.end);
+                if (needsFrames) {
+                    cut.segment.force();
+                }
             }
             for (SegmentName name : leftOver) {
                 name.deleteFiles(directory);
@@ -107,6 +114,11 @@ final class LogRecovery {
 
     List<Segment> segments() {
         return new ArrayList<>(segments.values());
+    }
+
+    /** Segments that were cut. The next flush must include them, so that old frames do not return beside new ones. */
+    List<Segment> cut() {
+        return cuts.stream().map(Cut::segment).toList();
     }
 
     Collection<PendingFrame> pending() {
@@ -147,7 +159,8 @@ final class LogRecovery {
                 leftOver.add(name);
                 continue;
             }
-            Segment segment = Segment.open(directory, identity, name, state, name.id() == lastId, Access.WRITE);
+            Segment segment =
+                    Segment.open(directory, identity, name, state, name.id() == lastId || !needsFrames, Access.WRITE);
             if (segment == null) {
                 leftOver.add(name);
             } else {
@@ -182,7 +195,7 @@ final class LogRecovery {
         long end = position;
         for (FrameHeader header = segment.headerAt(position); header != null; header = segment.headerAt(position)) {
             long payloadAt = position + FrameHeader.BYTES;
-            if (FrameHeader.crc(segment.read(payloadAt, header.length())) != header.payloadCrc()) {
+            if (!needsFrames || FrameHeader.crc(segment.read(payloadAt, header.length())) != header.payloadCrc()) {
                 break;
             }
             long next = payloadAt + header.length();

@@ -95,8 +95,9 @@ public final class PartitionLog implements Closeable {
         try {
             for (PendingFrame frame : recovery.pending()) {
                 log.pending.add(frame);
-                log.flushes.foundBehind(frame.segment()); // an earlier process may not have flushed it
+                log.flushes.leaveBehind(frame.segment(), 0); // an earlier process may not have flushed it
             }
+            recovery.cut().forEach(segment -> log.flushes.leaveBehind(segment, 0));
             if (!recovery.lost().isEmpty()) {
                 log.writer.writeAgain(recovery.lost(), expected.keeper());
             }
@@ -165,7 +166,7 @@ public final class PartitionLog implements Closeable {
 
     /**
      * Appends the payload of a committed entry, unless it was written before. For a Raft log that keeps all payloads until a checkpoint is
-     * durable: only the first frame of a segment is flushed before {@link #checkpoint}.
+     * durable: nothing is flushed before {@link #checkpoint}.
      */
     public void ensureWritten(FrameId id, ByteBuffer payload) throws IOException {
         writer.ensureWritten(id, payload);
@@ -273,6 +274,11 @@ public final class PartitionLog implements Closeable {
      */
     public LogCheckpoint checkpoint() throws IOException {
         return applier.checkpoint();
+    }
+
+    /** Does most of the flushing for the next {@link #checkpoint}, while entries are applied. Any thread. */
+    public void prepareCheckpoint() throws IOException {
+        flushes.flushIfFarBehind();
     }
 
     /** The last {@link #checkpoint} is durable. Deletes the files of trimmed and rewritten segments. */

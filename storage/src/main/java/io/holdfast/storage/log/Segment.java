@@ -76,7 +76,7 @@ final class Segment implements Closeable {
      * Opens an existing segment.
      *
      * @param state the segment as the checkpoint describes it; null for a segment that was created after the checkpoint
-     * @param isLast whether there is no later segment. Then the power may have failed during the first flush of this one
+     * @param mayBeUnflushed whether the power may have failed before or during the first flush of this segment
      * @return null if the header is not on disk, because the file was created just before a crash. Nothing in it was flushed then
      */
     static @Nullable Segment open(
@@ -84,7 +84,7 @@ final class Segment implements Closeable {
             LogIdentity identity,
             SegmentName name,
             @Nullable SegmentState state,
-            boolean isLast,
+            boolean mayBeUnflushed,
             Access access)
             throws IOException {
         Path file = name.in(directory, DATA_SUFFIX);
@@ -105,7 +105,7 @@ final class Segment implements Closeable {
             ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
             GrowingFile.readFully(channel, header, 0, file);
             header.flip();
-            if (state == null && isLast && !SegmentHeader.isIntact(header)) {
+            if (state == null && mayBeUnflushed && !SegmentHeader.isIntact(header)) {
                 return null;
             }
             long firstIndex = SegmentHeader.decode(header, identity, file).firstIndex();
@@ -246,10 +246,9 @@ final class Segment implements Closeable {
         data.writeOnceMore(from, to);
     }
 
-    /** Cuts off everything from this position on. */
+    /** Cuts off everything from this position on. The cut is durable after {@link #force}. */
     void cutTail(long end) throws IOException {
         data.truncate(end);
-        data.force();
     }
 
     /** The frame header at a position; null if there is no complete one. */

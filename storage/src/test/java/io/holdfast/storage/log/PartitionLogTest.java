@@ -42,7 +42,7 @@ class PartitionLogTest {
 
     /** The first flush of a segment brings its header and several pages to disk, in any order. */
     @Test
-    void shouldDropALastSegmentWhoseHeaderIsNotOnDisk(@TempDir Path folder) throws Exception {
+    void shouldDropASegmentWithoutHeaderUnlessItsFramesAreNeeded(@TempDir Path folder) throws Exception {
         LogIdentity identity = new LogIdentity(1, 1);
         LogSettings oneFrameEach = new LogSettings(1);
         try (PartitionLog log =
@@ -62,10 +62,13 @@ class PartitionLogTest {
                 PartitionLog.open(folder, identity, oneFrameEach, LogCheckpoint.EMPTY, ExpectedFrames.NONE)) {
             log.ensureWritten(new FrameId(2, 1), Batches.of("two"));
         }
-        loseHeader(segments.get(0)); // a later one exists, so it was flushed
-        assertThatThrownBy(() ->
-                        PartitionLog.open(folder, identity, oneFrameEach, LogCheckpoint.EMPTY, ExpectedFrames.NONE))
+        loseHeader(segments.get(0));
+        ExpectedFrames flushed = ExpectedFrames.of(List.of(new FrameId(1, 1)));
+        assertThatThrownBy(() -> PartitionLog.open(folder, identity, oneFrameEach, LogCheckpoint.EMPTY, flushed))
                 .isInstanceOf(DamagedLogException.class);
+        PartitionLog.open(folder, identity, oneFrameEach, LogCheckpoint.EMPTY, ExpectedFrames.NONE)
+                .close();
+        assertThat(segments.get(0)).doesNotExist();
     }
 
     private static void loseHeader(Path segment) throws IOException {
@@ -74,17 +77,20 @@ class PartitionLogTest {
         }
     }
 
-    /** A power failure must not leave a segment without its header. */
     @Test
-    void shouldFlushTheFirstCommittedPayloadOfASegment(@TempDir Path folder) throws Exception {
+    void shouldFlushCommittedPayloadsOnlyForACheckpoint(@TempDir Path folder) throws Exception {
         try (PartitionLog log = PartitionLog.open(
                 folder, new LogIdentity(1, 1), new LogSettings(1 << 20), LogCheckpoint.EMPTY, ExpectedFrames.NONE)) {
             log.ensureWritten(new FrameId(1, 1), Batches.of("one"));
-            assertThat(log.flushes()).isEqualTo(1);
             log.ensureWritten(new FrameId(2, 1), Batches.of("two"));
             log.ensureWritten(new FrameId(2, 1), Batches.of("two"));
-            assertThat(log.flushes()).isEqualTo(1);
+            log.prepareCheckpoint();
+            assertThat(log.flushes()).isZero();
             assertThat(log.pendingAfter(0)).hasSize(2);
+
+            log.ensureWritten(new FrameId(3, 1), Batches.of("x".repeat((int) FlushQueue.BEHIND_BYTES_MAX)));
+            log.prepareCheckpoint();
+            assertThat(log.flushes()).isEqualTo(1);
         }
     }
 
