@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +24,7 @@ final class Application {
     private final GroupMachine machine;
     private final GroupLog log;
     private final Proposals proposals;
-    private final Executor workers;
-    private final GroupLoop loop;
+    private final ApplyQueue queue;
     /** Called on the loop after each portion. */
     private final Runnable onApplied;
     /** The last entry that was given to a worker. */
@@ -36,18 +34,11 @@ final class Application {
 
     private record Step(LogEntry entry, @Nullable CompletableFuture<ByteBuffer> result) {}
 
-    Application(
-            GroupMachine machine,
-            GroupLog log,
-            Proposals proposals,
-            Executor workers,
-            GroupLoop loop,
-            Runnable onApplied) {
+    Application(GroupMachine machine, GroupLog log, Proposals proposals, ApplyQueue queue, Runnable onApplied) {
         this.machine = machine;
         this.log = log;
         this.proposals = proposals;
-        this.workers = workers;
-        this.loop = loop;
+        this.queue = queue;
         this.onApplied = onApplied;
         this.begun = machine.lastApplied().index();
     }
@@ -67,18 +58,19 @@ final class Application {
         }
         log.forgetData(begun);
         CompletableFuture<Void> done = new CompletableFuture<>();
-        workers.execute(() -> {
-            try {
-                steps.forEach(this::apply);
-            } catch (RuntimeException | Error e) { // without the rest of the portion, later entries must not be applied
-                machine.withdraw(e);
-                steps.forEach(step -> fail(step.result));
-            } finally {
-                done.complete(null);
-                loop.execute(onApplied::run);
-            }
-        });
+        queue.add(() -> apply(steps, done), bytes, onApplied);
         portion = done;
+    }
+
+    private void apply(List<Step> steps, CompletableFuture<Void> done) {
+        try {
+            steps.forEach(this::apply);
+        } catch (RuntimeException | Error e) { // without the rest of the portion, later entries must not be applied
+            machine.withdraw(e);
+            steps.forEach(step -> fail(step.result));
+        } finally {
+            done.complete(null);
+        }
     }
 
     private void apply(Step step) {

@@ -57,6 +57,7 @@ final class GroupLoop implements Closeable {
 
     private final Consumer<IOException> onDiskFailure;
     private final Executor callers;
+    private final ApplyQueue applyQueue;
     private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     private final Map<GroupId, OpenGroup> groups = new HashMap<>();
     private Map<GroupId, OpenGroup> touched = new LinkedHashMap<>();
@@ -72,7 +73,7 @@ final class GroupLoop implements Closeable {
     /** The replicas that were open when the loop ended. */
     private volatile List<OpenGroup> open = List.of();
 
-    /** @param callers runs what follows the results of requests */
+    /** @param callers applies entries, and runs what follows the results of requests */
     GroupLoop(
             Journal journal,
             Timing timing,
@@ -86,6 +87,7 @@ final class GroupLoop implements Closeable {
         this.upkeep = upkeep;
         this.onDiskFailure = onDiskFailure;
         this.callers = callers;
+        this.applyQueue = new ApplyQueue(callers, () -> execute(() -> {}));
         thread.setDaemon(true);
     }
 
@@ -174,6 +176,10 @@ final class GroupLoop implements Closeable {
 
     NodeLinks links() {
         return links;
+    }
+
+    ApplyQueue applyQueue() {
+        return applyQueue;
     }
 
     Map<GroupId, OpenGroup> groups() {
@@ -267,6 +273,7 @@ final class GroupLoop implements Closeable {
             open = List.copyOf(groups.values());
             groups.clear();
             open.forEach(OpenGroup::stop);
+            applyQueue.start();
             hasEnded = true;
             runRemaining();
         }
@@ -320,12 +327,14 @@ final class GroupLoop implements Closeable {
     }
 
     private void finishTurn() throws IOException {
+        applyQueue.finish();
         List<OpenGroup> active = List.copyOf(touched.values());
         touched.clear();
         for (OpenGroup group : active) {
             finish(group);
         }
         links.flush();
+        applyQueue.start();
         if (journal.unflushedBytes() == 0) {
             return;
         }

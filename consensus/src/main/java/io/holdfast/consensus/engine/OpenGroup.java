@@ -54,7 +54,6 @@ final class OpenGroup implements MemberOutput {
             GroupMachine machine,
             GroupLog log,
             GroupLoop loop,
-            Executor workers,
             Executor events,
             Consumer<GroupView> observer) {
         this.id = machine.groupId();
@@ -66,7 +65,7 @@ final class OpenGroup implements MemberOutput {
         this.observer = observer;
         this.proposals = new Proposals(loop::answer);
         this.reads = new ReadWaiters(loop::answer);
-        this.application = new Application(machine, log, proposals, workers, loop, this::applied);
+        this.application = new Application(machine, log, proposals, loop.applyQueue(), this::applied);
         this.member = new Member(
                 self,
                 new StoredLog(log),

@@ -57,6 +57,9 @@ final class ReadWaiters {
 
     /** Completes the reads that need no more than this. */
     void applied(long index) {
+        if (byTicket.isEmpty()) {
+            return;
+        }
         end(byTicket.values().stream().filter(read -> read.index <= index).toList(), null);
     }
 

@@ -126,7 +126,7 @@ public final class SharedHost implements GroupHost, Closeable {
             if (isNew) {
                 log.vote(0, null); // from now on, a missing log means that votes were lost
             }
-            OpenGroup group = new OpenGroup(self.name(), machine, log, loop, workers, events, observer);
+            OpenGroup group = new OpenGroup(self.name(), machine, log, loop, events, observer);
             loop.groups().put(id, group);
             loop.touch(group);
             observer.accept(group.view());
