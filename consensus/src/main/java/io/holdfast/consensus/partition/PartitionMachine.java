@@ -1,7 +1,9 @@
 package io.holdfast.consensus.partition;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.raft.CheckpointSource;
@@ -232,7 +234,9 @@ final class PartitionMachine extends GroupMachine {
 
     @Override
     protected ByteBuffer execute(EntryId id, ByteBuffer command) throws IOException {
-        PartitionCommand parsed = PartitionCommand.parseFrom(command);
+        CodedInputStream bytes = UnsafeByteOperations.unsafeWrap(command).newCodedInput();
+        bytes.enableAliasing(true); // the payload is not copied
+        PartitionCommand parsed = PartitionCommand.parseFrom(bytes);
         ByteString payload = parsed.getAppend().getPayload();
         if (!payload.isEmpty()) {
             log().ensureWritten(frame(id), payload.asReadOnlyByteBuffer());

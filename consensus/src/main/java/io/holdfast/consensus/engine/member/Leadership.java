@@ -56,6 +56,7 @@ final class Leadership {
 
     // ---- entries
 
+    /** Writes the first entry of the term, or one that changes the members. */
     private void write(Entry entry) {
         log.append(entry);
         SortedSet<String> others = members().all();
@@ -70,7 +71,7 @@ final class Leadership {
             return 0;
         }
         Entry entry = new Entry(log.last() + 1, term, null, command);
-        write(entry);
+        log.append(entry);
         return entry.index();
     }
 

@@ -33,6 +33,10 @@ public record Members(SortedSet<String> voters, SortedSet<String> outgoing, Sort
         return Collections.unmodifiableSortedSet(new TreeSet<>(names));
     }
 
+    boolean isEmpty() {
+        return voters.isEmpty() && outgoing.isEmpty() && learners.isEmpty();
+    }
+
     public boolean isChanging() {
         return !outgoing.isEmpty();
     }

@@ -20,7 +20,7 @@ class Rules {
      * stores entries until it has a checkpoint that includes the change.
      */
     boolean takesPart(Members known) {
-        return !known.all().isEmpty();
+        return !known.isEmpty();
     }
 
     /** A leader must have everything that is committed, so the log of a candidate must not end before the voter's. */
