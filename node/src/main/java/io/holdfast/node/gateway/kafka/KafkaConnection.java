@@ -15,7 +15,6 @@ import io.holdfast.node.security.AccessGuard;
 import io.holdfast.node.security.UserAuthenticator;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -73,7 +72,7 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** @param response null for a request that gets none */
     private record Answer(
-            int requestBytes, CompletableFuture<@Nullable ByteBuffer> response, CompletableFuture<Void> sent) {}
+            int requestBytes, CompletableFuture<@Nullable ByteBuf> response, CompletableFuture<Void> sent) {}
 
     KafkaConnection(
             Channel channel,
@@ -280,10 +279,10 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    private ByteBuffer counted(ByteBuffer response) {
+    private ByteBuf counted(ByteBuf response) {
         Caller known = caller;
         if (known != null) {
-            guard.answered(known.principal(), response.remaining());
+            guard.answered(known.principal(), response.readableBytes());
         }
         return response;
     }
@@ -294,9 +293,9 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
             Answer answer = answers.remove();
             unansweredBytes -= answer.requestBytes;
             try {
-                ByteBuffer response = answer.response.join();
+                ByteBuf response = answer.response.join();
                 if (response != null) {
-                    channel.write(Unpooled.wrappedBuffer(response)).addListener(written -> {
+                    channel.write(response).addListener(written -> {
                         if (written.isSuccess()) {
                             answer.sent.complete(null);
                         }

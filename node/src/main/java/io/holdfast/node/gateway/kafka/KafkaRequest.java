@@ -1,10 +1,15 @@
 package io.holdfast.node.gateway.kafka;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /**
@@ -44,17 +49,46 @@ record KafkaRequest(KafkaApi api, short version, int correlationId, String clien
                 api, isKnown ? version : VERSIONS_UNKNOWN, header.correlationId(), client == null ? "" : client, body);
     }
 
-    /** The response with its length. */
-    ByteBuffer response(ApiMessage response) {
+    /** The response with its length. It refers to the records instead of copying them, and need not be released. */
+    ByteBuf response(ApiMessage response) {
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(correlationId);
         short headerVersion = api.responseHeader(version);
         ObjectSerializationCache cache = new ObjectSerializationCache();
-        int size = header.size(cache, headerVersion) + response.size(cache, version);
-        ByteBufferAccessor out = new ByteBufferAccessor(ByteBuffer.allocate(Integer.BYTES + size));
-        out.writeInt(size);
+        MessageSizeAccumulator size = new MessageSizeAccumulator();
+        header.addSize(size, cache, headerVersion);
+        response.addSize(size, cache, version);
+        Parts out = new Parts(Integer.BYTES + size.sizeExcludingZeroCopy());
+        out.writeInt(size.totalSize());
         header.write(out, cache, headerVersion);
         response.write(out, cache, version);
-        out.flip();
-        return out.buffer();
+        return out.joined();
+    }
+
+    /** Writes fields into one buffer, and notes where records belong between them. */
+    private static final class Parts extends ByteBufferAccessor {
+        private final List<ByteBuffer> parts = new ArrayList<>();
+        private int fieldsFrom;
+
+        Parts(int fieldBytes) {
+            super(ByteBuffer.allocate(fieldBytes));
+        }
+
+        @Override
+        public void writeByteBuffer(ByteBuffer records) {
+            if (records.hasRemaining()) {
+                endFields();
+                parts.add(records.duplicate());
+            }
+        }
+
+        private void endFields() {
+            parts.add(buffer().slice(fieldsFrom, buffer().position() - fieldsFrom));
+            fieldsFrom = buffer().position();
+        }
+
+        ByteBuf joined() {
+            endFields();
+            return Unpooled.wrappedBuffer(parts.toArray(ByteBuffer[]::new));
+        }
     }
 }
