@@ -301,7 +301,7 @@ final class GroupLoop implements Closeable {
             }
         }
         if (nowMs >= tickAtMs) {
-            tick(count == 0);
+            tick();
         }
         finishTurn();
     }
@@ -314,15 +314,13 @@ final class GroupLoop implements Closeable {
         }
     }
 
-    private void tick(boolean isIdle) throws IOException {
+    private void tick() {
         tickAtMs = nowMs + TICK_MS;
         for (OpenGroup group : List.copyOf(groups.values())) {
             guard(group, group::tick);
         }
         conditions.tick(nowMs);
-        if (isIdle) {
-            journal.seal();
-        }
+
         links.all().forEach(NodeLink::putSignOfLife);
     }
 
@@ -343,6 +341,7 @@ final class GroupLoop implements Closeable {
         List<Runnable> due = afterFlush;
         afterFlush = new ArrayList<>();
         journal.flush();
+        journal.seal();
         nowMs = System.nanoTime() / 1_000_000;
         for (int i = 0; i < active.size(); i++) {
             OpenGroup group = active.get(i);

@@ -2,6 +2,7 @@ package io.holdfast.storage.journal;
 
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.log.FlushedMark;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,11 +43,10 @@ public final class Journal implements Closeable {
     private final TreeMap<Long, JournalFile> files = new TreeMap<>();
     private final Deque<Path> unneeded = new ArrayDeque<>();
     private final Batch batch = new Batch();
+    private final FlushedMark mark;
     private long sequence;
     private long heldBytes;
     private long flushes;
-    /** Whether something on disk proves that the last batch was flushed. */
-    private boolean isSealed = true;
 
     /** After a start, because the last file may end with an incomplete batch. */
     private boolean beginsNewFile;
@@ -56,6 +56,7 @@ public final class Journal implements Closeable {
     private Journal(Path folder, JournalSettings settings) {
         this.folder = folder;
         this.settings = settings;
+        this.mark = new FlushedMark(folder);
     }
 
     /**
@@ -78,7 +79,7 @@ public final class Journal implements Closeable {
                     }
                 }
             }
-            journal.sequence = new JournalRecovery(journal.files.values(), journal).run();
+            journal.sequence = new JournalRecovery(journal.files.values(), journal).run(FlushedMark.read(folder));
             journal.beginsNewFile = true;
             isOpen = true;
             return journal;
@@ -173,26 +174,15 @@ public final class Journal implements Closeable {
         sequence++;
         file.endsAt(file.end() + bytes.limit());
         batch.clear();
-        isSealed = false;
     }
 
     /**
-     * Marks the last batch as flushed, by an empty batch after it that is not flushed itself. So a later start can tell a damaged batch from
-     * an incomplete one. Call this when nothing has been written for a while.
+     * Records which batches are flushed, so that a later start can tell a damaged or missing batch from an incomplete one. Call this after a
+     * {@link #flush}, before anything relies on it.
      */
     public void seal() throws IOException {
-        if (!isSealed && batch.isEmpty()) {
-            checkUsable();
-            JournalFile file = files.lastEntry().getValue();
-            try {
-                file.write(batch.finish(file.salt(), sequence), file.end());
-            } catch (IOException e) {
-                failure = e;
-                throw e;
-            }
-            batch.clear();
-            isSealed = true;
-        }
+        checkUsable();
+        mark.set(sequence - 1);
     }
 
     public long flushes() {
@@ -294,6 +284,7 @@ public final class Journal implements Closeable {
 
     @Override
     public void close() throws IOException {
+        mark.close();
         for (JournalFile file : files.values()) {
             file.close();
         }

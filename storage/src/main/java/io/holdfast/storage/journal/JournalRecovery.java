@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a journal after a stop or a crash. A batch is written only after the one before was flushed. So an unreadable batch was incomplete
- * when the process ended if nothing follows it, and is ignored. If something follows, it is damaged.
+ * when the process ended if nothing follows it, and is ignored. If something follows, or the batch was sealed, it is damaged.
  *
  * <p>The last batch may be in the page cache only: the process may have ended before the flush, or because it failed. So it is written
  * again.
@@ -32,8 +32,12 @@ final class JournalRecovery {
         this.journal = journal;
     }
 
-    /** Restores the logs of all groups, and returns the sequence of the next batch. */
-    long run() throws IOException {
+    /**
+     * Restores the logs of all groups, and returns the sequence of the next batch.
+     *
+     * @param flushed sequence of a batch that must exist; negative if none is known
+     */
+    long run(long flushed) throws IOException {
         boolean isFirst = true;
         for (JournalFile file : files) {
             if (isFirst) {
@@ -45,6 +49,9 @@ final class JournalRecovery {
             }
             last = null; // a file is created after everything before it was flushed
             read(file);
+        }
+        if (flushed >= next) {
+            throw damaged("it ends before batch " + next + ", but batch " + flushed + " was flushed");
         }
         if (last != null && readBatch(last.file, last.position)) {
             last.file.write(bytes, last.position);
@@ -63,7 +70,7 @@ final class JournalRecovery {
         long position = 0;
         while (readBatch(file, position) && sequence() == next) {
             if (bytes.remaining() == Batch.HEADER_BYTES) {
-                last = null; // a seal
+                last = null; // earlier versions ended a flushed journal with an empty batch
                 break;
             }
             last = new Unproven(file, position);

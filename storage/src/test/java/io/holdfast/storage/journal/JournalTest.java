@@ -47,7 +47,9 @@ class JournalTest {
 
     private Path lastFile() throws IOException {
         try (var files = Files.list(folder)) {
-            return files.max(Comparator.naturalOrder()).orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".journal"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
         }
     }
 
@@ -147,6 +149,21 @@ class JournalTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[60] ^= 1;
         Files.write(file, bytes);
+        assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void shouldNoticeThatSealedBatchesWereCutOff() throws IOException {
+        List<Integer> ends = writeThreeBatches();
+        try (Journal journal = open()) {
+            journal.seal();
+        }
+        Path file = lastFile();
+
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), ends.get(1)));
+        assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
+
+        Files.delete(file);
         assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
     }
 

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.ratis.files;
+package io.holdfast.storage.log;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -10,14 +10,15 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the last Raft entry that is known to be flushed. If an entry up to there is missing or unreadable, the log is damaged. The file
- * {@code flushed} beside the log holds the index (8 bytes) and its CRC-32C (4 bytes). It is overwritten in place and not flushed
- * separately. After a power failure it can therefore be some seconds old or missing, but its index is never too high. One thread writes.
+ * Records the index of the last Raft entry, or batch of a journal, that is known to be flushed. If something up to there is missing or
+ * unreadable, the log is damaged. The file {@code flushed} beside the log holds the index (8 bytes) and its CRC-32C (4 bytes). It is
+ * overwritten in place and not flushed separately. After a power failure it can therefore be some seconds old or missing, but its index is
+ * never too high. One thread writes.
  */
 public final class FlushedMark implements Closeable {
     private static final String NAME = "flushed";
     private static final int BYTES = Long.BYTES + Integer.BYTES;
-    static final long NONE = -1;
+    public static final long NONE = -1;
 
     private final Path file;
     private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);
@@ -25,14 +26,14 @@ public final class FlushedMark implements Closeable {
     private long index = NONE;
     private boolean closed;
 
-    /** @param group folder of the group */
-    public FlushedMark(Path group) {
-        file = group.resolve(NAME);
+    /** @param folder of the log */
+    public FlushedMark(Path folder) {
+        file = folder.resolve(NAME);
     }
 
     /** The stored index; {@link #NONE} if there is none or it is unreadable. */
-    static long read(Path group) throws IOException {
-        Path file = group.resolve(NAME);
+    public static long read(Path folder) throws IOException {
+        Path file = folder.resolve(NAME);
         if (!Files.exists(file)) {
             return NONE;
         }
@@ -42,7 +43,7 @@ public final class FlushedMark implements Closeable {
         }
         ByteBuffer mark = ByteBuffer.wrap(bytes);
         long index = mark.getLong();
-        return mark.getInt() == RaftLogFile.checksum(bytes, 0, Long.BYTES) ? index : NONE;
+        return mark.getInt() == FrameHeader.crc(mark.slice(0, Long.BYTES)) ? index : NONE;
     }
 
     /** Has no effect after {@link #close}. */
@@ -56,7 +57,7 @@ public final class FlushedMark implements Closeable {
             channel = to;
         }
         buffer.clear().putLong(flushed);
-        buffer.putInt(RaftLogFile.checksum(buffer.array(), 0, Long.BYTES)).flip();
+        buffer.putInt(FrameHeader.crc(buffer.slice(0, Long.BYTES))).flip();
         to.write(buffer, 0);
         index = flushed;
     }
