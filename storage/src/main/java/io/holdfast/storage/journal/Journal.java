@@ -36,6 +36,8 @@ public final class Journal implements Closeable {
     private static final String UNNEEDED = ".unneeded";
     /** Logs that are written again share flushes of about this size. */
     private static final int COPIED_BYTES_PER_FLUSH = 8 << 20;
+    /** Such a batch makes its file grow by itself. To write zeros first would take longer than it saves. */
+    private static final int LARGE_BATCH_BYTES = 128 << 10;
 
     private final Path folder;
     private final JournalSettings settings;
@@ -163,7 +165,9 @@ public final class Journal implements Closeable {
         JournalFile file = files.lastEntry().getValue();
         ByteBuffer bytes = batch.finish(file.salt(), sequence);
         try {
-            file.grow(file.end() + bytes.remaining(), settings.growthBytes());
+            if (bytes.remaining() < LARGE_BATCH_BYTES) {
+                file.grow(file.end() + bytes.remaining(), settings.growthBytes());
+            }
             file.write(bytes, file.end());
             file.force();
         } catch (IOException e) {
@@ -273,7 +277,8 @@ public final class Journal implements Closeable {
 
     private void drop(JournalFile file) throws IOException {
         file.close();
-        if (unneeded.isEmpty()) { // writing over an existing file is faster than letting a new one grow
+        if (unneeded.size()
+                < settings.filesMax() / 2) { // writing over an existing file is faster than letting a new one grow
             Path kept = folder.resolve(file.number() + UNNEEDED);
             Files.move(file.path(), kept);
             unneeded.add(kept);

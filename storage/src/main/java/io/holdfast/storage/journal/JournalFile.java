@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalFile implements Closeable {
     static final int ALIGNMENT = 512;
+    /** Small, because Linux keeps the bytes of one write in one folio, and later flushes go through all blocks of a folio. */
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(16 << 10);
+
     private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9a-f]{16})-([0-9a-f]{16})\\.journal");
 
     private final long number;
@@ -112,8 +115,10 @@ final class JournalFile implements Closeable {
 
     /** If the file ends before this position, adds so many zeros. */
     void grow(long position, int bytes) throws IOException {
-        if (position > size && bytes > 0) {
-            write(ByteBuffer.allocateDirect(bytes), size);
+        if (position > size) {
+            for (int left = bytes; left > 0; left -= ZEROS.capacity()) {
+                write(ZEROS.slice(0, Math.min(left, ZEROS.capacity())), size);
+            }
         }
     }
 
