@@ -68,6 +68,9 @@ partitions:
   # What replicates the partitions: ratis, a Raft log for each partition, or shared, one journal for all partitions of a node. shared is
   # experimental: do not use it for data that you need. All nodes must have the same value, and it cannot change later.
   engine: ratis
+  # For the shared engine: size of the entries that the journal keeps. A replica that is further behind copies a checkpoint. A restart
+  # reads the whole journal. Under load, it can take twice this space. It replaces raft.checkpoint-entries and raft.log-*.
+  journal-size: 512MiB
   # A partition hibernates if nothing was written or requested for this time: all nodes close its replicas, which then use no
   # threads and no processor time. The next write activates it within some tens of milliseconds. A partition that is written to
   # regularly stays active between the writes if they are at most ten times as far apart. 0s: never.

@@ -350,7 +350,7 @@ public final class Node implements Closeable {
                 new SharedHost(
                         MetadataImage.peer(self),
                         data.resolve("journal"),
-                        JournalSettings.DEFAULT,
+                        JournalSettings.ofSize(config.journalBytes()),
                         Timing.of(
                                 config.raft().electionTimeoutMin(),
                                 config.raft().electionTimeoutMax()),

@@ -10,8 +10,13 @@ package io.holdfast.storage.journal;
  * @param heldBytesMax most data of entries that is kept in memory for those who will read it soon
  */
 public record JournalSettings(long fileBytes, int growthBytes, int filesMax, long heldBytesMax) {
-    /** For a node: half a gigabyte of entries, which followers that lag can still get. */
-    public static final JournalSettings DEFAULT = new JournalSettings(64 << 20, 2 << 20, 8, 64 << 20);
+    private static final int FILES = 8;
+
+    /** For a node whose journal keeps so many bytes of entries for followers that lag. */
+    public static JournalSettings ofSize(long bytes) {
+        long fileBytes = bytes / FILES;
+        return new JournalSettings(fileBytes, (int) Math.min(2 << 20, fileBytes), FILES, 64 << 20);
+    }
 
     public JournalSettings {
         if (fileBytes < 1 || fileBytes > 1 << 30 || growthBytes < 0 || filesMax < 2 || heldBytesMax < 0) {
