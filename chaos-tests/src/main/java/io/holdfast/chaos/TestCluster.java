@@ -12,8 +12,12 @@ import java.util.concurrent.TimeUnit;
 /** A cluster of processes, for tests that kill, pause or damage nodes. */
 public final class TestCluster extends RunningCluster {
     /** Few entries between checkpoints, so that tests often meet checkpoints, purges and copies of partitions. */
-    public static final List<String> SMALL_LOGS =
-            List.of("raft:", "  checkpoint-entries: 200", "  log-segment-size: 16KiB", "  log-entries-kept: 50");
+    public static final List<String> SMALL_LOGS = List.of(
+            "partitions.journal-size: 256KiB",
+            "raft:",
+            "  checkpoint-entries: 200",
+            "  log-segment-size: 16KiB",
+            "  log-entries-kept: 50");
 
     /**
      * JVM options of the nodes. Without the optimizing compiler, because nodes of tests run only for seconds, and compiling would take

@@ -32,8 +32,12 @@ class CatchUpIT extends FreshTopic {
     private static final int PARTITIONS = 2;
     private static final Duration PATIENCE = TestCluster.PATIENCE;
     /** Checkpoints and purges all the time, and next to nothing kept in the Raft log. */
-    private static final List<String> FEW_ENTRIES =
-            List.of("raft:", "  checkpoint-entries: 20", "  log-segment-size: 2KiB", "  log-entries-kept: 5");
+    private static final List<String> FEW_ENTRIES = List.of(
+            "partitions.journal-size: 64KiB",
+            "raft:",
+            "  checkpoint-entries: 20",
+            "  log-segment-size: 2KiB",
+            "  log-entries-kept: 5");
 
     @BeforeAll
     static void start() throws Exception {

@@ -61,8 +61,8 @@ public enum Damage {
         SEGMENTS(".*/partitions/.*\\.batches"),
         /** Where which offset is. */
         INDEXES(".*/partitions/.*\\.index"),
-        /** The Raft log. */
-        RAFT_LOG(".*/current/log_.*"),
+        /** The Raft logs of Ratis, and the journal of the shared engine. */
+        RAFT_LOG(".*/current/log_.*|.*\\.journal"),
         /** Term and vote. */
         VOTES(".*/current/raft-meta"),
         /** The tables that hold checkpoints and metadata. */

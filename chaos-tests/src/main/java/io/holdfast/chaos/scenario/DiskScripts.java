@@ -1,5 +1,6 @@
 package io.holdfast.chaos.scenario;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
@@ -14,8 +15,21 @@ final class DiskScripts {
             run.kill(victim);
             Damage.Kind[] kinds = {Damage.Kind.SEGMENTS, Damage.Kind.INDEXES, Damage.Kind.RAFT_LOG};
             run.damage(victim, damage, kinds[round % kinds.length]);
-            run.start(victim);
+            startOrReplace(run, victim);
             run.awaitProgress(Scenarios.PROGRESS);
+        }
+    }
+
+    /** A node with a damaged journal refuses to start, and asks for an empty data directory. */
+    private static void startOrReplace(Run run, int node) throws IOException {
+        try {
+            run.start(node);
+        } catch (IOException e) {
+            if (!String.valueOf(e.getMessage()).contains("the journal is damaged")) {
+                throw e;
+            }
+            run.wipe(node);
+            run.start(node);
         }
     }
 

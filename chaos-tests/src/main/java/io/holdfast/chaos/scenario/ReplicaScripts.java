@@ -8,6 +8,7 @@ import java.util.List;
 final class ReplicaScripts {
     /** Frequent checkpoints, and a Raft log that still has entries from before them. */
     static final List<String> LONG_LOGS = List.of(
+            "partitions.journal-size: 32MiB",
             "raft:",
             "  checkpoint-entries: 50",
             "  log-segment-size: 16KiB",
@@ -18,6 +19,7 @@ final class ReplicaScripts {
 
     /** A copy of a large partition takes longer than the Raft log keeps entries. */
     static final List<String> SLOW_COPIES = List.of(
+            "partitions.journal-size: 4MiB",
             "cluster.copy-rate: 8MiB",
             "raft:",
             "  checkpoint-entries: 200",

@@ -32,6 +32,7 @@ public record Scenario(
         Faults faults) {
     /** Few entries between checkpoints, so that checkpoints, purges, rewrites and copies happen all the time. */
     static final List<String> SMALL_LOGS = List.of(
+            "partitions.journal-size: 1MiB",
             "raft:",
             "  checkpoint-entries: 200",
             "  log-segment-size: 16KiB",
