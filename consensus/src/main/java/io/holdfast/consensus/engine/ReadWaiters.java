@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** The linearizable reads that wait at a replica. Each waits for an index from the leader, and until that is applied. Loop thread. */
@@ -19,7 +20,8 @@ final class ReadWaiters {
 
     private final Map<Long, Waiting> byTicket = new TreeMap<>();
     private final Executor callers;
-    private long tickets;
+    /** Begins anywhere, so that a late answer to a read from before a restart does not count for a new read. */
+    private long tickets = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
 
     /** @param callers runs what follows the results, which may block */
     ReadWaiters(Executor callers) {
