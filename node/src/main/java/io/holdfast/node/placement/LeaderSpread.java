@@ -9,30 +9,34 @@ import io.holdfast.internal.v1.TopicRow;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Transfers leaderships to the preferred leader, the first replica of each partition, so that the load is distributed. One transfer at a
+ * Transfers leaderships to the preferred leader, the first replica of each partition, so that the load is distributed. Few transfers at a
  * time, only to a member that is available and caught up, and only after the leader has been stable for some seconds.
  */
 final class LeaderSpread {
     private static final long QUIET_NANOS = 3_000_000_000L;
     private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final int TRANSFERS_WITH_SHARED_LOG = 32;
 
     private final int self;
     private final Map<GroupId, Long> leadingSince = new HashMap<>();
-    private boolean transferring;
+    private final int transfersMax;
+    private final AtomicInteger transferring = new AtomicInteger();
 
-    LeaderSpread(int self) {
+    /** @param hasSharedLog whether elections share flushes and messages */
+    LeaderSpread(int self, boolean hasSharedLog) {
         this.self = self;
+        this.transfersMax = hasSharedLog ? TRANSFERS_WITH_SHARED_LOG : 1;
     }
 
     /** Takes the next step if there is one. One thread. */
     void spread(MetadataImage image, Map<GroupId, PartitionReplica> replicas) {
-        synchronized (this) {
-            if (transferring) {
-                return;
-            }
+        if (transferring.get() > 0) {
+            return;
         }
+        int begun = 0;
         long now = System.nanoTime();
         leadingSince.keySet().retainAll(replicas.keySet());
         replicas.forEach((group, replica) -> {
@@ -51,7 +55,9 @@ final class LeaderSpread {
             int preferred = topic.getAssignments(leading.getKey().partition()).getReplicaNodes(0);
             if (preferred != self && replica.group().isCaughtUp(preferred)) {
                 transfer(replica.group(), preferred);
-                return;
+                if (++begun == transfersMax) {
+                    return;
+                }
             }
         }
     }
@@ -59,14 +65,9 @@ final class LeaderSpread {
     private void transfer(ReplicatedGroup group, int to) {
         for (Peer member : group.members()) {
             if (member.nodeId() == to) {
-                synchronized (this) {
-                    transferring = true;
-                }
-                group.transferLeadership(member, PATIENCE).whenComplete((reply, failure) -> {
-                    synchronized (this) {
-                        transferring = false;
-                    }
-                });
+                transferring.incrementAndGet();
+                group.transferLeadership(member, PATIENCE)
+                        .whenComplete((reply, failure) -> transferring.decrementAndGet());
                 return;
             }
         }

@@ -90,7 +90,7 @@ public final class ReplicaReconciler implements Closeable {
         this.config = config;
         this.openers = openers;
         this.thread = thread;
-        this.leaders = new LeaderSpread(state.nodeId());
+        this.leaders = new LeaderSpread(state.nodeId(), replicas.shareLog());
         this.splits = new PartitionSplits(state, metadata);
     }
 

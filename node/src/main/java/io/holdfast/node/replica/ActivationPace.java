@@ -8,16 +8,31 @@ import java.util.concurrent.TimeUnit;
  * open on all nodes. Their elections would slow down other activations, until none succeeds. Any thread.
  */
 final class ActivationPace {
-    private static final double START = 4;
-    private static final double MIN = 1;
-    private static final double MAX = 16;
     private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    private double window = START;
+    private final double min;
+    private final double max;
+    private double window;
     private int running;
     /** Time of the last decrease. Activations that started before it do not decrease the limit again. */
     private long cutNanos = Long.MIN_VALUE;
+
+    private ActivationPace(double min, double start, double max) {
+        this.min = min;
+        this.window = start;
+        this.max = max;
+    }
+
+    /** For groups that have threads and a Raft log of their own. */
+    static ActivationPace ofOwnLogs() {
+        return new ActivationPace(1, 4, 16);
+    }
+
+    /** For groups with a shared log. Their activations share flushes and messages, so many take hardly longer than one. */
+    static ActivationPace ofSharedLog() {
+        return new ActivationPace(16, 32, 64);
+    }
 
     /** Whether another activation may start. If so, it counts until {@link #ended}. */
     synchronized boolean begins() {
@@ -34,9 +49,9 @@ final class ActivationPace {
             return;
         }
         if (took < FAST_NANOS) {
-            window = Math.min(MAX, window + 1 / window);
+            window = Math.min(max, window + 1 / window);
         } else if (took > SLOW_NANOS && beganNanos > cutNanos) {
-            window = Math.max(MIN, window / 2);
+            window = Math.max(min, window / 2);
             cutNanos = nowNanos;
         }
     }

@@ -49,7 +49,7 @@ final class GroupActivator {
     private final ScheduledExecutorService timer;
     private final Map<GroupId, CompletableFuture<Void>> activating = new ConcurrentHashMap<>();
     private final Queue<Activation> waiting = new ConcurrentLinkedQueue<>();
-    private final ActivationPace pace = new ActivationPace();
+    private final ActivationPace pace;
 
     /** @param openers several threads that open and close replicas */
     GroupActivator(
@@ -63,6 +63,7 @@ final class GroupActivator {
         this.channels = channels;
         this.openers = openers;
         this.timer = timer;
+        this.pace = replicas.shareLog() ? ActivationPace.ofSharedLog() : ActivationPace.ofOwnLogs();
     }
 
     /** Completes when a leader is known. Fails with a {@link Refusal} if the replica cannot be opened or no leader is found. */

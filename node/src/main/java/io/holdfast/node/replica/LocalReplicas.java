@@ -66,6 +66,11 @@ public final class LocalReplicas {
         this.activator = activator;
     }
 
+    /** Whether the replicas have one Raft log. Their elections then share flushes and messages. */
+    public boolean shareLog() {
+        return groups.hasSharedLog();
+    }
+
     /** The share of the limit for open replicas that is in use. At 1, this node activates no more partitions itself. */
     double openLoad() {
         return (double) state.openReplicas().size() / openMax;

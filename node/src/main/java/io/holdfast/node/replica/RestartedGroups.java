@@ -28,6 +28,7 @@ final class RestartedGroups {
     private static final int OPENING = 8;
 
     private static final int ELECTIONS = 16;
+    private static final int ELECTIONS_WITH_SHARED_LOG = 256;
     private static final long TICK_MS = 50;
     /** After this time, a group without a leader gets another election. The other nodes may have started only now. */
     private static final long ELECTION_MS = 500;
@@ -81,7 +82,8 @@ final class RestartedGroups {
     private void electSome(CompletableFuture<Void> open) {
         List<PartitionReplica> later = new ArrayList<>();
         List<ReplicatedGroup> some = new ArrayList<>();
-        while (!leaderless.isEmpty() && some.size() < ELECTIONS) {
+        int elections = replicas.shareLog() ? ELECTIONS_WITH_SHARED_LOG : ELECTIONS;
+        while (!leaderless.isEmpty() && some.size() < elections) {
             PartitionReplica next = leaderless.remove();
             List<Integer> order = state.placement(next.group().group());
             boolean isFirst = !order.isEmpty() && order.get(0) == state.nodeId();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The number of groups that are activated at a time depends on how fast they are. */
 class ActivationPaceTest {
-    private final ActivationPace pace = new ActivationPace();
+    private final ActivationPace pace = ActivationPace.ofOwnLogs();
     private final Deque<Long> underWay = new ArrayDeque<>();
     private long now = 1;
 
