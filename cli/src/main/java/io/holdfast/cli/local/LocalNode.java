@@ -232,7 +232,7 @@ public final class LocalNode {
                         + "; its log " + logFile() + " ends with:\n" + logTail());
             }
             try {
-                Thread.sleep(20);
+                Thread.sleep(100);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);

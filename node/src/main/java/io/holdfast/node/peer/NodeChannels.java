@@ -44,8 +44,11 @@ public final class NodeChannels implements Closeable {
                         .build());
     }
 
+    /** For calls while this node starts. Others may start too, so a connection that has failed is tried again at once. */
     public NodeServiceGrpc.NodeServiceBlockingStub node(String address, long timeoutMs) {
-        return NodeServiceGrpc.newBlockingStub(to(address)).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
+        ManagedChannel channel = to(address);
+        channel.resetConnectBackoff();
+        return NodeServiceGrpc.newBlockingStub(channel).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     /** Makes a call on this node's own behalf; see {@link GrpcFutures#detached}. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.http;
 
+import com.google.common.base.Suppliers;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.request.NodeContext;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Everything below {@code /v1}: the calls of the API, streams of events, sessions of browsers, and the description of all this. */
@@ -25,7 +27,7 @@ final class ApiPages implements Pages {
     private final List<Routed<?, ?>> routes = new ArrayList<>();
     private final SessionPages sessions;
     private final EventPages events;
-    private final Answer description;
+    private final Supplier<Answer> description;
 
     private record Routed<Q, R>(Route route, JsonCall<Q, R> call) {}
 
@@ -41,8 +43,8 @@ final class ApiPages implements Pages {
         this.sessions = new SessionPages(node, callers, sessions);
         this.events = new EventPages(node, operations);
         operations.unary().forEach(one -> add(new JsonCall<>(one)));
-        description =
-                Answer.json(OpenApi.describe(routes.stream().map(Routed::route).toList()));
+        description = Suppliers.memoize(() ->
+                Answer.json(OpenApi.describe(routes.stream().map(Routed::route).toList())));
     }
 
     private <Q, R> void add(JsonCall<Q, R> call) {
@@ -57,7 +59,7 @@ final class ApiPages implements Pages {
     public Opened open(RequestHead head) {
         sites.check(head);
         if (head.path().equals(DESCRIPTION) && head.isGet()) {
-            return Opened.withoutBody(description);
+            return Opened.withoutBody(description.get());
         }
         if (head.path().equals(SESSION)) {
             return sessions.open(head);

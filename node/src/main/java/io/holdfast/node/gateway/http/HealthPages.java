@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.http;
 
 import com.codahale.metrics.MetricRegistry;
+import com.google.common.base.Suppliers;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Action;
@@ -28,7 +29,9 @@ final class HealthPages implements Pages {
     private static final String METRICS = "/metrics";
 
     private final SiteCheck sites;
-    private final PrometheusRegistry figures;
+    /** Completed by the first request, because that takes a tenth of a second. */
+    private final Supplier<PrometheusRegistry> figures;
+
     private final Supplier<String> notReady;
     private final boolean isEncrypted;
     private final Executor executor;
@@ -43,12 +46,14 @@ final class HealthPages implements Pages {
             boolean isEncrypted,
             Executor executor) {
         this.sites = sites;
-        this.figures = figures;
         this.notReady = notReady;
         this.isEncrypted = isEncrypted;
         this.executor = executor;
-        DropwizardExports.builder().dropwizardRegistry(metrics).register(figures);
-        JvmMetrics.builder().register(figures);
+        this.figures = Suppliers.memoize(() -> {
+            DropwizardExports.builder().dropwizardRegistry(metrics).register(figures);
+            JvmMetrics.builder().register(figures);
+            return figures;
+        });
     }
 
     static boolean has(String path) {
@@ -88,7 +93,7 @@ final class HealthPages implements Pages {
         PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
-            writer.write(text, figures.scrape());
+            writer.write(text, figures.get().scrape());
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be written", e);
         }
