@@ -2,9 +2,9 @@ package io.holdfast.node.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.Delivery;
@@ -29,7 +29,7 @@ class ReceiveCallTest {
             Delivery.newBuilder().setDeliveryCount(1).build();
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final Client client = new Client();
+    private final FakeClient<ReceiveResponse> client = new FakeClient<>();
     private final OneGroup queues = new OneGroup();
 
     @AfterEach
@@ -42,7 +42,7 @@ class ReceiveCallTest {
     void shouldReleaseRecordsThatItCannotSend() {
         callWithOneRecord();
 
-        client.cancel.run();
+        client.onCancel.run();
         queues.answer();
 
         assertThat(client.received).hasSize(1);
@@ -140,60 +140,6 @@ class ReceiveCallTest {
         @Override
         public PollResponse signOfLife() {
             return PollResponse.getDefaultInstance();
-        }
-    }
-
-    private static final class Client extends ServerCallStreamObserver<ReceiveResponse> {
-        private final List<ReceiveResponse> received = new ArrayList<>();
-        private final List<String> ended = new ArrayList<>();
-        private Runnable cancel = () -> {};
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public void setOnCancelHandler(Runnable handler) {
-            cancel = handler;
-        }
-
-        @Override
-        public void setOnReadyHandler(Runnable handler) {}
-
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public void disableAutoInboundFlowControl() {}
-
-        @Override
-        public void disableAutoRequest() {}
-
-        @Override
-        public void request(int count) {}
-
-        @Override
-        public void setCompression(String compression) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
-
-        @Override
-        public void onNext(ReceiveResponse response) {
-            received.add(response);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            ended.add(failure.toString());
-        }
-
-        @Override
-        public void onCompleted() {
-            ended.add("completed");
         }
     }
 }

@@ -2,25 +2,21 @@ package io.holdfast.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.holdfast.consensus.Refusal;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
-import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.Principal;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What a client hears when its stream is refused while requests are in progress. */
 class GuardedStreamTest {
-    private final Client client = new Client();
+    private final FakeClient<String> client = new FakeClient<>();
     private final List<String> operated = new ArrayList<>();
 
     private GuardedStream<String, String> stream(boolean writes) {
@@ -80,52 +76,5 @@ class GuardedStreamTest {
         stream.checkAgain();
 
         assertThat(client.refusal().outcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);
-    }
-
-    private static final class Client extends ServerCallStreamObserver<String> {
-        private @Nullable Throwable failure;
-
-        Refusal refusal() {
-            return Errors.refusal(Objects.requireNonNull(failure, "the stream goes on"));
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            failure = cause;
-        }
-
-        @Override
-        public void onNext(String response) {}
-
-        @Override
-        public void onCompleted() {}
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public void setOnCancelHandler(@Nullable Runnable handler) {}
-
-        @Override
-        public void setCompression(String compression) {}
-
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public void setOnReadyHandler(Runnable handler) {}
-
-        @Override
-        public void request(int count) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
-
-        @Override
-        public void disableAutoInboundFlowControl() {}
     }
 }
