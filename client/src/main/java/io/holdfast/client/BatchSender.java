@@ -5,7 +5,6 @@ import io.holdfast.client.RoutingCache.PartitionKey;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.v1.PublishBatchesResponse;
 import io.holdfast.v1.PublishStreamResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a producer's batches to the leaders of their partitions, evaluates the answers, and retries batches that may not have been stored.
@@ -27,7 +25,7 @@ final class BatchSender {
     private final ProducerSettings settings;
     private final ProducerIdentity identity;
     private final RecordAccumulator accumulator;
-    private final KeyPlacement placement;
+    private final BatchRefusals refusals;
     private final Connections connections;
     private final RoutingCache routes;
     private final ScheduledExecutorService timer;
@@ -51,7 +49,7 @@ final class BatchSender {
         this.settings = settings;
         this.identity = identity;
         this.accumulator = accumulator;
-        this.placement = placement;
+        this.refusals = new BatchRefusals(settings, identity, accumulator, placement, routes, this::pump);
         this.connections = connections;
         this.routes = routes;
         this.timer = timer;
@@ -225,7 +223,7 @@ final class BatchSender {
         if (error.outcome() != WriteOutcome.NOT_APPLIED) {
             batch.maybeStored();
         }
-        HoldfastException failure = refused(buffer, batch, stream, error);
+        HoldfastException failure = refusals.evaluate(buffer, batch, stream, error);
         if (failure != null) {
             HoldfastException end = batch.end(failure);
             accumulator.remove(batch);
@@ -235,88 +233,6 @@ final class BatchSender {
 
     void tell(Runnable callers) {
         callbacks.execute(callers);
-    }
-
-    /** Evaluates a refusal. Returns the failure to report, or null if the batch will be sent again. */
-    private @Nullable HoldfastException refused(
-            PartitionBuffer buffer, PendingBatch batch, PublishConnection stream, HoldfastException error) {
-        buffer.recover();
-        switch (error.reason()) {
-            case NOT_LEADER -> {
-                routes.doubt(buffer.key().topic(), buffer.key().partition(), stream.address());
-                routes.hint(buffer.key().topic(), buffer.key().partition(), error);
-                buffer.leader(null);
-            }
-            case KEYS_MOVED -> {
-                boolean inTurn = buffer.isHead(batch) || !settings.idempotent();
-                if (inTurn && error.outcome() == WriteOutcome.NOT_APPLIED && placement.isNewer(batch)) {
-                    placeAnew(buffer);
-                    return null;
-                }
-                // The routes will name the new partition.
-            }
-            case SEQUENCE_GAP -> {
-                long expected = Long.parseLong(error.details().getOrDefault("expected_sequence", "-1"));
-                if (buffer.isHead(batch) && expected >= 0 && expected < batch.firstSequence()) {
-                    return restartOrder(buffer, error);
-                }
-            }
-            case UNKNOWN_PRODUCER -> {
-                if (buffer.isKnown() && batch.outcome() == WriteOutcome.UNKNOWN) {
-                    return error; // the partition has forgotten the producer, and with it whether it has this batch
-                }
-                if (buffer.isHead(batch)) {
-                    return restartOrder(buffer, error);
-                }
-            }
-            case TOPIC_DELETED -> {
-                if (batch.outcome() == WriteOutcome.UNKNOWN) {
-                    return error;
-                }
-                // It goes to the topic that has the name now, when the routes name that topic; see leaveDeletedTopic.
-            }
-            case PRODUCER_FENCED -> {
-                identity.end(error);
-                return error;
-            }
-            default -> {
-                if (!error.isRetryable()
-                        && !routes.knowBetter(buffer.key().topic(), buffer.key().partition(), error)) {
-                    return error;
-                }
-            }
-        }
-        if (error.outcome() == WriteOutcome.UNKNOWN && !settings.idempotent()) {
-            return error;
-        }
-        backOff(buffer, error);
-        return null;
-    }
-
-    private static void backOff(PartitionBuffer buffer, HoldfastException error) {
-        boolean notLeader = error.reason() == ErrorReason.NOT_LEADER;
-        Duration retryAfter = error.retryAfter();
-        if (notLeader && error.details().containsKey("leader_address")) {
-            buffer.redirect();
-        } else {
-            buffer.backOff(retryAfter == null || notLeader ? 0 : retryAfter.toNanos());
-        }
-    }
-
-    /**
-     * Moves the batches of a buffer to the partitions that have their keys now. If batches have sequences, none of those in flight can be
-     * stored. Otherwise each of them may be, so their answers are awaited. The records that stay get a new order, because a request of the
-     * old one may still be on its way. A named producer has only one order.
-     */
-    private void placeAnew(PartitionBuffer buffer) {
-        if (settings.idempotent()) {
-            abandonAll(buffer);
-        }
-        List<PendingBatch> batches = accumulator.takeIdle(buffer);
-        if (settings.idempotent() && settings.name() == null) {
-            buffer.renumber(identity.id());
-        }
-        accumulator.placeAnew(buffer, batches).forEach(this::pump);
     }
 
     /**
@@ -340,24 +256,6 @@ final class BatchSender {
             }
         }
         accumulator.placeAnew(buffer, movable).forEach(this::pump);
-    }
-
-    private @Nullable HoldfastException restartOrder(PartitionBuffer buffer, HoldfastException error) {
-        if (settings.name() != null) {
-            HoldfastException end = HoldfastException.notApplied(
-                    error.reason(),
-                    "open the producer again: an earlier record has failed, so the order of the later ones is lost");
-            identity.end(end);
-            return end;
-        }
-        abandonAll(buffer);
-        buffer.renumber(identity.id());
-        return null;
-    }
-
-    /** No batch of the queue can have been stored, because the partition refuses batches after a gap. */
-    private static void abandonAll(PartitionBuffer buffer) {
-        buffer.queue().forEach(PendingBatch::takeBack);
     }
 
     void broken(PublishConnection stream, HoldfastException cause) {
