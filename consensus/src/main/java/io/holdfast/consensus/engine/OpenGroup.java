@@ -27,6 +27,8 @@ final class OpenGroup implements MemberOutput {
     private static final long SILENCE_MS = 2_000;
     /** Pause after a copy that failed, for example because the leader has no checkpoint yet. */
     private static final long COPY_AGAIN_MS = 500;
+    /** A replica with a working leader needs only so many ticks per election timeout. */
+    private static final int CALM_TICKS = 6;
 
     private final GroupId id;
     private final String self;
@@ -44,6 +46,7 @@ final class OpenGroup implements MemberOutput {
     private List<FollowerView> followers = List.of();
     private @Nullable String knownLeader;
     private long ledTerm;
+    private long tickAtMs;
 
     /**
      * @param events runs the events of the state machine in order; they may block
@@ -63,6 +66,7 @@ final class OpenGroup implements MemberOutput {
         this.loop = loop;
         this.events = events;
         this.observer = observer;
+        this.tickAtMs = loop.nowMs();
         this.proposals = new Proposals(loop::answer);
         this.reads = new ReadWaiters(loop::answer);
         this.application = new Application(machine, log, proposals, loop.applyQueue(), this::applied);
@@ -133,6 +137,9 @@ final class OpenGroup implements MemberOutput {
     /** Returns whether others should see a change. An idle replica does nothing else, because there may be thousands. */
     boolean tick() {
         long nowMs = loop.nowMs();
+        if (nowMs < tickAtMs) {
+            return false;
+        }
         Member.Role role = member.role();
         long term = member.term();
         List<FollowerView> before = followers;
@@ -140,7 +147,12 @@ final class OpenGroup implements MemberOutput {
         reads.tick(member, nowMs);
         member.replicate();
         followers = member.role() == Member.Role.LEADER ? followers(nowMs) : List.of();
+        tickAtMs = isCalm() ? nowMs + loop.timing().electionMin() / CALM_TICKS : nowMs;
         return member.role() != role || member.term() != term || !followers.equals(before);
+    }
+
+    private boolean isCalm() {
+        return reads.isEmpty() && (member.role() == Member.Role.LEADER ? member.isReady() : member.leader() != null);
     }
 
     private List<FollowerView> followers(long nowMs) {
@@ -158,6 +170,9 @@ final class OpenGroup implements MemberOutput {
     void finishTurn() throws IOException {
         member.replicate();
         application.applyTo(member.commit());
+        if (!isCalm()) {
+            tickAtMs = loop.nowMs();
+        }
         if (member.role() != Member.Role.LEADER) {
             proposals.abandon();
         }

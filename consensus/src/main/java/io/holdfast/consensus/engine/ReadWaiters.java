@@ -50,6 +50,10 @@ final class ReadWaiters {
         member.read(ticket);
     }
 
+    boolean isEmpty() {
+        return byTicket.isEmpty();
+    }
+
     void readable(long ticket, long index) {
         Waiting read = byTicket.get(ticket);
         if (read != null) {

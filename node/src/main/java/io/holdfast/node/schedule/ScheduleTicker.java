@@ -2,7 +2,6 @@ package io.holdfast.node.schedule;
 
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.RepeatedTask;
 import java.util.List;
@@ -39,12 +38,10 @@ final class ScheduleTicker implements AutoCloseable {
     }
 
     private void tick() {
-        long soon = clockMs.getAsLong() + WAKE_AHEAD_MS;
+
         for (PartitionReplica replica : state.openReplicas()) {
-            ReplicaSchedule schedule = replica.schedule();
-            if (schedule.earliestMs() <= soon && replica.isOpen()) {
-                activatedNanos.remove(replica.group().group());
-                schedule.coordinator().tick();
+            if (replica.group().isLeader() && replica.isOpen()) {
+                replica.schedule().coordinator().tick();
             }
         }
     }
@@ -52,9 +49,13 @@ final class ScheduleTicker implements AutoCloseable {
     private void activateHibernated() {
         long now = clockMs.getAsLong();
         state.replicas().forEach((group, replica) -> {
+            if (replica.isOpen()) {
+                activatedNanos.remove(group);
+                return;
+            }
             long earliest = replica.schedule().earliestMs();
             boolean mine = earliest <= now + WAKE_AHEAD_MS && state.leader(group) == state.nodeId();
-            if (!replica.isOpen() && (mine || earliest < now - WAKE_FOR_OTHERS_MS)) {
+            if (mine || earliest < now - WAKE_FOR_OTHERS_MS) {
                 wake(group, replica);
             }
         });
