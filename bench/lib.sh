@@ -53,3 +53,11 @@ say() { echo "$(date +%H:%M:%S) $*" >&2; }
 
 # Process ids of the cluster, in the form of --server-pid.
 pid_list() { echo "$pids" | paste -sd, -; }
+
+# Prints what each node uses.
+show_nodes() {
+  for p in $pids; do
+    echo "    $(($(awk '/VmRSS/ {print $2}' "/proc/$p/status") / 1024)) MB, $(ls "/proc/$p/task" | wc -l) threads," \
+      "$(ls "/proc/$p/fd" | wc -l) files"
+  done
+}

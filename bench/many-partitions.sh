@@ -13,10 +13,7 @@ use() {
   sleep 20
   after=$(ticks)
   echo "$1: all nodes $(awk "BEGIN {printf \"%.1f\", ($after-$before)/20}") % of a core; per node:"
-  for p in $pids; do
-    echo "    $(($(awk '/VmRSS/ {print $2}' "/proc/$p/status") / 1024)) MB, $(ls "/proc/$p/task" | wc -l) threads," \
-      "$(ls "/proc/$p/fd" | wc -l) files"
-  done
+  show_nodes
 }
 
 [ $# -gt 0 ] || set -- 256 1000 3000
