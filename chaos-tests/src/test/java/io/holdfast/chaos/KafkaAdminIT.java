@@ -231,6 +231,30 @@ class KafkaAdminIT extends KafkaCluster {
     }
 
     @Test
+    void shouldShowAndDeleteAGroupWhoseMembersLeftWithoutCommitting() throws Exception {
+        client.topics().create("visited", 1, 3);
+        try (KafkaConsumer<String, String> member =
+                consumer(Map.of("group.id", "visitors", "enable.auto.commit", "false"))) {
+            member.subscribe(List.of("visited"));
+            TestCluster.await("the member to have its partition", TestCluster.PATIENCE, () -> {
+                member.poll(POLL);
+                return !member.assignment().isEmpty();
+            });
+        }
+        TestCluster.await(
+                "the group to be empty",
+                TestCluster.PATIENCE,
+                () -> describe("visitors").groupState() == GroupState.EMPTY);
+        assertThat(admin.listGroups().all().get())
+                .extracting(GroupListing::groupId)
+                .contains("visitors");
+
+        admin.deleteConsumerGroups(List.of("visitors")).all().get();
+
+        assertThatThrownBy(() -> describe("visitors")).hasRootCauseInstanceOf(GroupIdNotFoundException.class);
+    }
+
+    @Test
     void shouldShowAndDeleteGroupsOfBothWorlds() throws Exception {
         client.topics().create("watched", 2, 3);
         send("watched", 20);

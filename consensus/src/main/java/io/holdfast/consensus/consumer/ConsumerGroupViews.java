@@ -61,6 +61,10 @@ public final class ConsumerGroupViews {
         });
     }
 
+    public boolean exists(String group) {
+        return shard.ask(table -> table.state(group) != null);
+    }
+
     /** All groups, sorted by name. */
     public List<ConsumerGroup> list() {
         return shard.ask(

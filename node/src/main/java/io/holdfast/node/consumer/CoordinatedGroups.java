@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -75,14 +77,23 @@ public final class CoordinatedGroups {
 
     /** The ids of a group's members, without those that only the gateway knows; none if this node does not coordinate the group. */
     public Set<String> members(String group) {
+        return askHere(group, views -> views.members(group), Set.of());
+    }
+
+    /** Whether a group is stored; false if this node does not coordinate it. */
+    public boolean isStored(String group) {
+        return askHere(group, views -> views.exists(group), false);
+    }
+
+    private <T> T askHere(String group, Function<ConsumerGroupViews, T> question, T otherwise) {
         try {
             GroupId shard = shards.of(group);
             PartitionReplica replica = state.replica(shard);
             return replica == null || !isHere(shard)
-                    ? Set.of()
-                    : replica.consumerGroups().coordinator().views().members(group);
+                    ? otherwise
+                    : question.apply(replica.consumerGroups().coordinator().views());
         } catch (Refusal e) { // there are no groups yet
-            return Set.of();
+            return otherwise;
         }
     }
 

@@ -90,6 +90,11 @@ final class ClassicGroup {
                 .sum();
     }
 
+    /** Empty if there are no members. */
+    String protocolType() {
+        return members.isEmpty() ? "" : members.values().iterator().next().said.protocolType();
+    }
+
     View view() {
         String state = switch (phase) {
             case EMPTY -> "Empty";
@@ -97,11 +102,9 @@ final class ClassicGroup {
             case ASSIGNING -> "CompletingRebalance";
             case STABLE -> "Stable";
         };
-        String type =
-                members.isEmpty() ? "" : members.values().iterator().next().said.protocolType();
         return new View(
                 state,
-                type,
+                protocolType(),
                 phase == Phase.STABLE ? protocol : "",
                 members.values().stream()
                         .map(one -> new MemberView(

@@ -92,14 +92,8 @@ final class KafkaGroupAdmin {
                             .setProtocolType(CONSUMER)
                             .setGroupType(CONSUMER)
                             .setGroupState(group.getMembers() > 0 ? STABLE : EMPTY)));
-            members.views()
-                    .forEach((name, group) -> all.put(
-                            name,
-                            new ListedGroup()
-                                    .setGroupId(name)
-                                    .setProtocolType(group.protocolType())
-                                    .setGroupType(CLASSIC)
-                                    .setGroupState(group.state())));
+            members.emptyViews().forEach((name, group) -> all.putIfAbsent(name, listed(name, group)));
+            members.views().forEach((name, group) -> all.put(name, listed(name, group)));
             Set<String> states = lowerCase(request.statesFilter());
             Set<String> types = lowerCase(request.typesFilter());
             return new ListGroupsResponseData()
@@ -109,6 +103,14 @@ final class KafkaGroupAdmin {
                                     .maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, one.groupId()))
                             .toList());
         });
+    }
+
+    private static ListedGroup listed(String name, ClassicGroup.View group) {
+        return new ListedGroup()
+                .setGroupId(name)
+                .setProtocolType(group.protocolType())
+                .setGroupType(CLASSIC)
+                .setGroupState(group.state());
     }
 
     private static Set<String> lowerCase(List<String> filter) {
@@ -157,8 +159,11 @@ final class KafkaGroupAdmin {
                                     .thenApply(ok -> ok)
                             : CompletableFuture.failedFuture(failure);
                 })
-                .handle((ok, failure) ->
-                        failure == null ? result : result.setErrorCode(KafkaErrors.ofGroupAdmin(failure)));
+                .handle((ok, failure) -> {
+                    short error = failure == null ? KafkaErrors.NONE : KafkaErrors.ofGroupAdmin(failure);
+                    boolean isNothingStored = error == KafkaErrors.NONE || error == KafkaErrors.GROUP_ID_NOT_FOUND;
+                    return isNothingStored && members.forgetEmpty(group) ? result : result.setErrorCode(error);
+                });
     }
 
     private CompletableFuture<DeleteQueueGroupResponse> deleteQueue(RequestContext context, GroupRow queue) {

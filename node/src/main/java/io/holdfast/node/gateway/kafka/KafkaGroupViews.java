@@ -106,6 +106,10 @@ final class KafkaGroupViews {
             if (!isNotFound(failure)) {
                 return group.setErrorCode(KafkaErrors.ofGroup(failure));
             }
+            ClassicGroup.View empty = classic.emptyViews().get(name);
+            if (empty != null) {
+                return group.setGroupState(empty.state()).setProtocolType(empty.protocolType());
+            }
             return group.setGroupState(DEAD)
                     .setErrorCode(version >= SAYS_NOT_FOUND ? KafkaErrors.GROUP_ID_NOT_FOUND : KafkaErrors.NONE);
         });

@@ -62,6 +62,7 @@ final class KafkaGroups implements AutoCloseable {
     private final GroupOffsets offsets;
     private final CoordinatedGroups coordinated;
     private final Map<String, ClassicGroup> groups = new HashMap<>();
+    private final EmptyGroups emptied = new EmptyGroups();
     private final RepeatedTask ticks;
 
     KafkaGroups(NodeContext node, GroupOffsets offsets, CoordinatedGroups coordinated) {
@@ -82,7 +83,9 @@ final class KafkaGroups implements AutoCloseable {
                 group.close();
                 return true;
             }
+            String type = group.protocolType();
             group.tick(now);
+            rememberIfEmptied(entry.getKey(), group, type);
             return group.isEmpty();
         });
     }
@@ -92,8 +95,31 @@ final class KafkaGroups implements AutoCloseable {
         if (!offsets.isCoordinatedHere(name)) {
             return null;
         }
-        return action.apply(groups.computeIfAbsent(
-                name, key -> new ClassicGroup((int) GENERATIONS_SINCE.until(Instant.now(), ChronoUnit.SECONDS))));
+        ClassicGroup group = groups.computeIfAbsent(
+                name, key -> new ClassicGroup((int) GENERATIONS_SINCE.until(Instant.now(), ChronoUnit.SECONDS)));
+        String type = group.protocolType();
+        T result = action.apply(group);
+        rememberIfEmptied(name, group, type);
+        return result;
+    }
+
+    /** @param typeBefore the protocol type of the group before a change; empty if it had no members */
+    private void rememberIfEmptied(String name, ClassicGroup group, String typeBefore) {
+        if (!group.isEmpty()) {
+            emptied.remove(name);
+        } else if (!typeBefore.isEmpty() && !coordinated.isStored(name)) {
+            emptied.add(name, typeBefore, System.nanoTime());
+        }
+    }
+
+    /** The groups that recently lost their last member and are not stored, by name. */
+    synchronized Map<String, ClassicGroup.View> emptyViews() {
+        return emptied.views(System.nanoTime(), name -> !offsets.isCoordinatedHere(name));
+    }
+
+    /** Forgets one of {@link #emptyViews}; false if the group is not among them. */
+    synchronized boolean forgetEmpty(String name) {
+        return emptied.remove(name);
     }
 
     /** The groups that have members, by name. */
