@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -36,6 +37,7 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -120,6 +122,14 @@ class KafkaAdminIT extends KafkaCluster {
         assertThatThrownBy(() -> alter("nowhere", AlterConfigOp.OpType.SET, "retention.ms", "1000"))
                 .hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
         assertThat(config("settled", "min.insync.replicas")).isEqualTo("2");
+    }
+
+    @Test
+    void shouldSayThatTheReplicationFactorIsInvalidIfNodesAreMissing() {
+        List<NewTopic> topics = List.of(new NewTopic("wide", 1, (short) 5));
+        assertThatThrownBy(() -> admin.createTopics(topics).all().get())
+                .hasCauseInstanceOf(InvalidReplicationFactorException.class)
+                .hasMessageContaining("at most 3 replicas");
     }
 
     /** Debezium and other programs for Kafka name topics of their own like this. */

@@ -163,7 +163,8 @@ public final class TopicPlan {
         return existing;
     }
 
-    private static List<NodeRow> takers(MetadataImage image) {
+    /** The nodes that can get new replicas. */
+    public static List<NodeRow> takers(MetadataImage image) {
         return image.nodes().values().stream()
                 .filter(node -> image.clusterNodes().state(node.getNodeId()) == NodeState.NODE_STATE_ACTIVE)
                 .toList();

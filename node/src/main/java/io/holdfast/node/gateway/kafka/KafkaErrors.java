@@ -28,6 +28,7 @@ final class KafkaErrors {
     static final short UNSUPPORTED_VERSION = 35;
     static final short TOPIC_ALREADY_EXISTS = 36;
     static final short INVALID_PARTITIONS = 37;
+    static final short INVALID_REPLICATION_FACTOR = 38;
     static final short INVALID_CONFIG = 40;
     static final short INVALID_REQUEST = 42;
     static final short TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 53;

@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -107,11 +108,19 @@ final class KafkaTopics {
         }
         return create(context, topic.name(), config, validateOnly)
                 .handle((ok, failure) -> failure != null
-                        ? result.setErrorCode(KafkaErrors.of(failure)).setErrorMessage(message(failure))
+                        ? result.setErrorCode(creationError(failure, config)).setErrorMessage(message(failure))
                         : result.setTopicId(ids.of(ok.getTopic().getTopicId()))
                                 .setNumPartitions(ok.getTopic().getConfig().getPartitions())
                                 .setReplicationFactor(
                                         (short) ok.getTopic().getConfig().getReplicas()));
+    }
+
+    /** Kafka Connect retries after INVALID_REPLICATION_FACTOR, because more nodes may be about to start. */
+    private short creationError(Throwable failure, TopicConfig config) {
+        short error = KafkaErrors.of(failure);
+        boolean lacksNodes =
+                config.getReplicas() > TopicPlan.takers(node.state().image()).size();
+        return error == KafkaErrors.INVALID_REQUEST && lacksNodes ? KafkaErrors.INVALID_REPLICATION_FACTOR : error;
     }
 
     static String message(Throwable failure) {
