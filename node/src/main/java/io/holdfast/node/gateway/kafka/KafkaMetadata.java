@@ -97,7 +97,7 @@ final class KafkaMetadata {
                 response.setClusterAuthorizedOperations(
                         permissions.operations(context, ResourceType.RESOURCE_TYPE_CLUSTER, ""));
             }
-            for (Broker one : brokers()) {
+            for (Broker one : brokersFor(topics)) {
                 response.brokers()
                         .add(new MetadataResponseBroker()
                                 .setNodeId(one.node.getNodeId())
@@ -114,6 +114,25 @@ final class KafkaMetadata {
             }
             return response;
         });
+    }
+
+    /**
+     * Leaves out nodes that are down, because clients list groups by asking every node. A node that is cut off names all nodes, so that its
+     * clients find the majority. A node that went down after it was named as a leader stays: clients need the address of each leader.
+     */
+    private List<Broker> brokersFor(List<MetadataResponseTopic> topics) {
+        if (node.state().isCutOff()) {
+            return brokers();
+        }
+        return brokers().stream()
+                .filter(one -> !node.state().isDown(one.node.getNodeId()) || leads(one, topics))
+                .toList();
+    }
+
+    private static boolean leads(Broker broker, List<MetadataResponseTopic> topics) {
+        return topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> partition.leaderId() == broker.node.getNodeId());
     }
 
     private static @Nullable String rack(NodeRow node) {
@@ -177,6 +196,9 @@ final class KafkaMetadata {
                             // Terms begin again if a topic is created again, and clients ignore lower ones.
                             .setLeaderEpoch(-1)
                             .setReplicaNodes(replicas)
+                            .setOfflineReplicas(replicas.stream()
+                                    .filter(node.state()::isDown)
+                                    .toList())
                             .setIsrNodes(replicas.stream()
                                     .filter(one -> !node.state().isDown(one))
                                     .toList()));
