@@ -4,8 +4,9 @@
 #   chaos-tests/kafka-suites.sh                                                # all tests of kafka-suites.txt
 #   chaos-tests/kafka-suites.sh clients.consumer.PlaintextConsumerTest         # all tests of a class
 #   chaos-tests/kafka-suites.sh clients.producer.ProducerCompressionTest#testCompression
+#   chaos-tests/kafka-suites.sh $(grep ^connect chaos-tests/kafka-suites.txt)  # those of Kafka Connect
 #
-# The first run downloads 50 MB of Kafka. The reasons of failures, and the logs of the nodes, are in chaos-tests/kafka-suites/target/logs.
+# The first run downloads 65 MB of Kafka. The reasons of failures, and the logs of the nodes, are in chaos-tests/kafka-suites/target/logs.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(dirname "$here")

@@ -41,7 +41,10 @@ final class SharedClusters {
     }
 
     static void giveBack(ClusterNeeds needs, HoldfastCluster cluster) {
-        RUNNING.put(needs, cluster);
+        HoldfastCluster spare = RUNNING.put(needs, cluster);
+        if (spare != null) { // a test has used two clusters
+            spare.close();
+        }
     }
 
     static void closeAll() {

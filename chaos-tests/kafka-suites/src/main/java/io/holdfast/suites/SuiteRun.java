@@ -66,8 +66,9 @@ public final class SuiteRun implements TestExecutionListener {
                 results.putIfAbsent(name, "passed");
             }
         });
-        // The container of all runs of a method ends last.
-        if (test.isContainer() && results.containsKey(name)) {
+        // If a method runs several times, the container of its runs ends last.
+        boolean isOnlyRun = test.getUniqueIdObject().getLastSegment().getType().equals("method");
+        if ((isOnlyRun || test.isContainer()) && results.containsKey(name)) {
             System.out.println(results.get(name) + " " + name);
         }
     }
