@@ -41,6 +41,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of a partition. It owns the partition's log and its {@link PartitionState state}.
@@ -50,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * payload. A small payload may also be part of the command, and so of the Raft log. In that case {@code write} does not wait for the disk.
  */
 final class PartitionMachine extends GroupMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionMachine.class);
+
     private final PartitionPaths paths;
     private final LogIdentity identity;
     private final LogSettings logSettings;
@@ -379,23 +383,38 @@ final class PartitionMachine extends GroupMachine {
                 .setLogFolder(folder)
                 .setRowsGeneration(received.rowsGeneration())
                 .build();
+        PartitionLog old = log();
         replacing.writeLock().lock();
         try {
-            PartitionLog old = log();
             old.flush();
             paths.moveCopyTo(folder);
             DurableDirectory.force(paths.root());
             PartitionLog fresh = open(folder, CheckpointRows.toLog(checkpoint), ExpectedFrames.NONE);
             moveFrames(old, fresh, index);
-            rows.store(checkpoint, new Update());
-            restore(checkpoint, fresh);
-            old.close();
+            switchTo(checkpoint, fresh);
         } finally {
             replacing.writeLock().unlock();
         }
-        paths.deleteAllBut(folder);
-        rows.deleteAllBut(received.rowsGeneration());
+        try {
+            old.close();
+            paths.deleteAllBut(folder);
+            rows.deleteAllBut(received.rowsGeneration());
+        } catch (IOException | RuntimeException e) { // the copy is in use, so the caller must learn its index
+            LOG.warn("{} keeps files of its earlier log until it is opened again: {}", groupId(), e.toString());
+        }
         return new EntryId(checkpoint.getAppliedTerm(), index);
+    }
+
+    /** If this fails, disk and memory may have different states, so the replica stops. */
+    private void switchTo(PartitionCheckpoint checkpoint, PartitionLog fresh) throws IOException {
+        try {
+            rows.store(checkpoint, new Update());
+            restore(checkpoint, fresh);
+        } catch (IOException | RuntimeException e) {
+            withdraw(e);
+            fresh.close();
+            throw e;
+        }
     }
 
     private long rowsGeneration() {
