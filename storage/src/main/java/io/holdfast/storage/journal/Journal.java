@@ -82,6 +82,7 @@ public final class Journal implements Closeable {
                 }
             }
             journal.sequence = new JournalRecovery(journal.files.values(), journal).run(FlushedMark.read(folder));
+            journal.seal();
             journal.beginsNewFile = true;
             isOpen = true;
             return journal;
@@ -262,17 +263,23 @@ public final class Journal implements Closeable {
                 }
             }
             flush();
+            seal();
+            if (files.tailMap(next).values().stream().allMatch(later -> later.end() == 0)) {
+                return; // earlier starts could not write, so only the oldest file has the votes
+            }
             groups.values().forEach(log -> log.dropFilesBefore(next));
             drop(files.pollFirstEntry().getValue());
         }
     }
 
     /**
-     * Not a log whose group applies slowly, because its many entries must not be in memory together. And not at once a log that has not been
-     * opened since the start, because the group's checkpoint may have all its entries.
+     * Whether the entries that a log needs may be written again. They must fit into memory together, and be a small part of the journal. A
+     * log that has not been opened since the start waits longer, because the group's checkpoint may have all its entries.
      */
     private boolean mayCopy(GroupLog log) {
-        return log.neededBytes() <= settings.fileBytes() && (log.isOpen() || files.size() > 4 * settings.filesMax());
+        long bytesMax = Math.min(
+                Math.max(settings.fileBytes(), settings.heldBytesMax()), files.size() * settings.fileBytes() / 4);
+        return log.neededBytes() <= bytesMax && (log.isOpen() || files.size() > 4 * settings.filesMax());
     }
 
     private void drop(JournalFile file) throws IOException {
@@ -285,6 +292,8 @@ public final class Journal implements Closeable {
         } else {
             Files.delete(file.path());
         }
+        DurableDirectory.force(
+                folder); // if this file returned after a power failure and the next did not, that would be a gap
     }
 
     @Override

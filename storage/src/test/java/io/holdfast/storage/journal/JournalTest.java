@@ -168,6 +168,27 @@ class JournalTest {
     }
 
     @Test
+    void shouldKeepVotesAfterManyStartsThatCouldNotWrite() throws IOException {
+        try (Journal journal = open()) {
+            journal.group(A).vote(7, "n1");
+            journal.flush();
+        }
+        for (int start = 0; start <= SETTINGS.filesMax(); start++) {
+            try (Journal journal = open()) {
+                journal.group(A).vote(8, "n2"); // begins a file, and is never flushed
+            }
+        }
+
+        try (Journal journal = open()) {
+            journal.shrink();
+        }
+
+        try (Journal journal = open()) {
+            assertThat(journal.group(A).term()).isEqualTo(7);
+        }
+    }
+
+    @Test
     void shouldNoticeAMissingFile() throws IOException {
         writeThreeBatches();
         Path first = lastFile();
