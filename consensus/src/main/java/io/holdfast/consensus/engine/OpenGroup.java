@@ -260,6 +260,7 @@ final class OpenGroup implements MemberOutput {
                     if (end != null && loop.groups().get(id) == this) { // otherwise a new replica may use the log
                         loop.inside(this, () -> member.installed(checkpoint()));
                         machine.logContinues();
+                        applied();
                     }
                 }));
     }
