@@ -49,6 +49,7 @@ final class GroupActivator {
     private final ScheduledExecutorService timer;
     private final Map<GroupId, CompletableFuture<Void>> activating = new ConcurrentHashMap<>();
     private final Queue<Activation> waiting = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, ActivationCalls> calls = new ConcurrentHashMap<>();
     private final ActivationPace pace;
 
     /** @param openers several threads that open and close replicas */
@@ -116,6 +117,13 @@ final class GroupActivator {
 
     /** Asks a node to open its replicas of these groups. */
     CompletableFuture<List<ActivatedGroup>> ask(int node, List<GroupId> groups) {
+        // With a shared log, a call costs more than to open a replica.
+        int callsMax = replicas.shareLog() ? 1 : Integer.MAX_VALUE;
+        return calls.computeIfAbsent(node, added -> new ActivationCalls(asked -> call(node, asked), callsMax))
+                .ask(groups);
+    }
+
+    private CompletableFuture<List<ActivatedGroup>> call(int node, List<GroupId> groups) {
         ActivateGroupsRequest.Builder request = ActivateGroupsRequest.newBuilder();
         groups.forEach(group -> request.addGroupIds(UnsafeByteOperations.unsafeWrap(group.bytes())));
         String address = state.nodeAddress(node);
