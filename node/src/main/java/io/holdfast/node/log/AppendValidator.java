@@ -178,7 +178,7 @@ public final class AppendValidator {
     }
 
     private RecordBatch check(ByteBuffer bytes) {
-        RecordBatch batch = checkStored(bytes);
+        RecordBatch batch = checkSize(bytes);
         try {
             batch.verifyComplete();
             checkRecordSize(batch.verifyRecords(limits.batchBytesMax() - RecordBatch.HEADER_BYTES));
@@ -202,19 +202,23 @@ public final class AppendValidator {
 
     /** Validates a batch that may come from a log, so that some of its records may be missing. */
     private RecordBatch checkStored(ByteBuffer bytes) {
-        if (bytes.remaining() > limits.batchBytesMax()) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
-                    "send smaller batches: this one has " + bytes.remaining() + " bytes, the limit is "
-                            + limits.batchBytesMax());
-        }
-        RecordBatch batch = new RecordBatch(bytes);
+        RecordBatch batch = checkSize(bytes);
         try {
             batch.verify();
         } catch (InvalidBatchException e) {
             throw encodeAgain(e);
         }
         return batch;
+    }
+
+    private RecordBatch checkSize(ByteBuffer bytes) {
+        if (bytes.remaining() > limits.batchBytesMax()) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                    "send smaller batches: this one has " + bytes.remaining() + " bytes, the limit is "
+                            + limits.batchBytesMax());
+        }
+        return new RecordBatch(bytes);
     }
 
     private static Refusal encodeAgain(InvalidBatchException e) {
