@@ -53,13 +53,15 @@
     <!-- The checks that only warn take half of the compiler's time. -Plint runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <!-- Tests run for minutes at most, in which the optimizing compiler takes more from the processors than it gives back. -->
-    <test.jvmArgs>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading</test.jvmArgs>
+    <test.jvmArgs>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false -XX:+EnableDynamicAgentLoading</test.jvmArgs>
     <!-- A thread that waits for a socket ignores interrupts, so a test that hangs must be left behind. -->
     <test.limits>
       junit.jupiter.execution.timeout.default = 10 m
       junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
       junit.jupiter.execution.timeout.threaddump.enabled = true
     </test.limits>
+    <!-- For unit tests. Each needs seconds to start, so only modules whose tests mostly wait have more. -->
+    <test.processes>2</test.processes>
     <test.groups.excluded>slow</test.groups.excluded>
     <!-- Which scenarios of chaos-tests run, and for how long each. -->
     <chaos.scenarios>smoke</chaos.scenarios>
@@ -213,11 +215,8 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:NullAway:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
-                </compilerArgs>
+                <!-- Error Prone would double the time. -Plint analyzes tests. -->
+                <compilerArgs combine.self="override"><arg>-XDstringConcat=inline</arg></compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -226,8 +225,7 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
             <argLine>${test.jvmArgs}</argLine>
-            <!-- Classes do not share anything, and many wait most of the time. -->
-            <forkCount>4</forkCount>
+            <forkCount>${test.processes}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <properties><configurationParameters>${test.limits}</configurationParameters></properties>
@@ -344,10 +342,25 @@
         </plugins>
       </build>
     </profile>
-    <!-- The checks of Error Prone that only warn. -->
+    <!-- The checks of Error Prone that only warn, and all its checks of tests. -->
     <profile>
       <id>lint</id>
       <properties><errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings></properties>
+      <build><pluginManagement><plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+          <executions><execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compilerArgs combine.self="override">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:NullAway:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
+              </compilerArgs>
+            </configuration>
+          </execution></executions>
+        </plugin>
+      </plugins></pluginManagement></build>
     </profile>
     <!-- All scenarios of chaos-tests, for half a minute each, and for five. -->
     <profile>

@@ -6,6 +6,8 @@
   <name>Holdfast bench</name>
   <description>Loads for whole clusters, and what they measure.</description>
 
+  <properties><test.processes>1</test.processes></properties>
+
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

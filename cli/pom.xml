@@ -6,6 +6,8 @@
   <name>Holdfast cli</name>
   <description>The holdfast command.</description>
 
+  <properties><test.processes>3</test.processes></properties>
+
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>

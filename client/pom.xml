@@ -6,6 +6,8 @@
   <name>Holdfast client</name>
   <description>The Java client: producer, reader, admin.</description>
 
+  <properties><test.processes>3</test.processes></properties>
+
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-proto</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-record</artifactId></dependency>

@@ -6,6 +6,8 @@
   <name>Holdfast consensus</name>
   <description>Raft: the host, the partition replica with its state machine, the metadata group.</description>
 
+  <properties><test.processes>3</test.processes></properties>
+
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-storage</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-proto</artifactId></dependency>

@@ -6,6 +6,8 @@
   <name>Holdfast record</name>
   <description>Record batches as they are sent, replicated and stored, and the hash that places keys.</description>
 
+  <properties><test.processes>1</test.processes></properties>
+
   <dependencies>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>

@@ -6,6 +6,8 @@
   <name>Holdfast testing</name>
   <description>A node for the tests of applications: in the JVM of the test, or in a container.</description>
 
+  <properties><test.processes>1</test.processes></properties>
+
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>
