@@ -193,7 +193,10 @@ class RecordBatchTest {
     }
 
     private static void assertSame(List<LogRecord> actual, List<LogRecord> expected) {
-        assertThat(actual).usingRecursiveComparison().isEqualTo(expected);
+        assertThat(actual)
+                .usingRecursiveComparison()
+                .withEqualsForType(Arrays::equals, byte[].class)
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest

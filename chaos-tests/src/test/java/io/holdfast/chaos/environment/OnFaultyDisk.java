@@ -7,20 +7,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests whose own {@code main} is run to its end, by a process of its own, on a disk that forgets. */
 abstract class OnFaultyDisk {
+    private static Path library;
+
     @TempDir
     Path folder;
 
     Path data;
     FaultyDisk disk;
 
+    @BeforeAll
+    static void compile(@TempDir Path shared) throws IOException {
+        library = FaultyDisk.compile(shared);
+    }
+
     @BeforeEach
-    void compile() throws IOException {
-        Path library = FaultyDisk.compile(folder);
+    void createDisk() throws IOException {
         assumeTrue(library != null, "needs a C compiler");
         Path node = Files.createDirectories(folder.resolve("node"));
         data = node.resolve("data");

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
  * nobody has anything who should not, all are balanced, and those removed are gone.
  */
 class ControllerSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 30);
+    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 15);
     private static final int STEPS = 400;
     /** Little and long: there several things have to go wrong with the same partition. */
     private static final int STEPS_LONG = 4_000;

@@ -12,11 +12,12 @@ class RulesTest {
     private static final int WORLDS_MAX = Integer.getInteger("holdfast.seeds", 300);
 
     private static void shouldNotice(Rules broken) {
-        shouldNotice(broken, true);
+        shouldNotice(broken, true, 1);
     }
 
-    private static void shouldNotice(Rules broken, boolean isFlushedFirst) {
-        for (int seed = 1; seed <= WORLDS_MAX; seed++) {
+    /** @param firstSeed saves time if it is known to show the breach */
+    private static void shouldNotice(Rules broken, boolean isFlushedFirst, int firstSeed) {
+        for (int seed = firstSeed; seed < firstSeed + WORLDS_MAX; seed++) {
             try {
                 new World(seed, broken, isFlushedFirst).run(60_000);
             } catch (RuntimeException e) {
@@ -84,7 +85,7 @@ class RulesTest {
 
     @Test
     void shouldNoticeAnswersBeforeTheFlush() {
-        shouldNotice(new Rules(), false);
+        shouldNotice(new Rules(), false, 109);
     }
 
     @Test
