@@ -66,6 +66,7 @@ class CatchUpIT extends FreshTopic {
 
     /** It died when it had taken over a copied checkpoint, and before Ratis had let go of the log from before. */
     @Test
+    @OnlyOnRatis
     void shouldCatchUpWhenItsRaftLogEndsBeforeItsCheckpoint() throws Exception {
         client.topics().create(TOPIC, PARTITIONS, 3);
         produce(0, 300);
@@ -159,6 +160,7 @@ class CatchUpIT extends FreshTopic {
     }
 
     @Test
+    @OnlyOnRatis
     void shouldRefuseToServeAReplicaWhoseVotesAreGone() throws Exception {
         client.topics().create(TOPIC, 1, 3);
         produce(0, 50);

@@ -27,7 +27,12 @@ class DamageIT extends SharedCluster {
 
     @BeforeAll
     static void start() throws Exception {
-        share(List.of("storage:", "  segment-size: 64KiB", "raft:", "  checkpoint-entries: 50"));
+        share(List.of(
+                "partitions.journal-size: 1MiB",
+                "storage:",
+                "  segment-size: 64KiB",
+                "raft:",
+                "  checkpoint-entries: 50"));
     }
 
     @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What nodes tell Prometheus about groups. */
+@OnlyOnRatis
 class GroupFiguresIT extends HealthyCluster {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String TOPIC = "figures";

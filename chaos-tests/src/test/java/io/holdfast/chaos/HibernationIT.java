@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hibernated partitions lose no records, serve no stale reads, and are activated quickly. */
+@OnlyOnRatis
 class HibernationIT extends FreshTopic {
     private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
     private static final int PARTITIONS = 4;

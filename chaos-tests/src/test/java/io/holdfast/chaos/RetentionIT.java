@@ -37,7 +37,14 @@ class RetentionIT extends HealthyCluster {
 
     @BeforeAll
     static void start() throws Exception {
-        share(3, List.of("storage:", "  segment-size: 1MiB", "raft:", "  checkpoint-entries: 50"));
+        share(
+                3,
+                List.of(
+                        "partitions.journal-size: 1MiB",
+                        "storage:",
+                        "  segment-size: 1MiB",
+                        "raft:",
+                        "  checkpoint-entries: 50"));
     }
 
     private static void create(String topic, TopicConfig.Builder config) {

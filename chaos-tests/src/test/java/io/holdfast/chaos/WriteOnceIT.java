@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * which makes the ratio an upper bound.
  */
 @EnabledOnOs(OS.LINUX)
+@OnlyOnRatis
 class WriteOnceIT extends SharedCluster {
     private static final int RECORD_BYTES = 1024;
     private static final long PAYLOAD_BYTES = 48L << 20;

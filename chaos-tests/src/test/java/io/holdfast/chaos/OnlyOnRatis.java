@@ -1,0 +1,13 @@
+package io.holdfast.chaos;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
+
+/** A test of something that the shared engine does not have: hibernation, a Raft log for each partition, or records that are written once. */
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+@DisabledIfEnvironmentVariable(named = "HOLDFAST_PARTITIONS_ENGINE", matches = "shared")
+@interface OnlyOnRatis {}
