@@ -23,12 +23,13 @@ abstract class OnFaultyDisk {
 
     @BeforeAll
     static void compile(@TempDir Path shared) throws IOException {
+        assumeTrue(NativeCode.isPossible(), "needs a C compiler");
         library = FaultyDisk.compile(shared);
     }
 
     @BeforeEach
     void createDisk() throws IOException {
-        assumeTrue(library != null, "needs a C compiler");
+
         Path node = Files.createDirectories(folder.resolve("node"));
         data = node.resolve("data");
         disk = new FaultyDisk(library, node, data);
