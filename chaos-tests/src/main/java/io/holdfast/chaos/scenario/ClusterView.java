@@ -100,9 +100,15 @@ final class ClusterView {
                 await(
                         "node " + node + " to have all of " + topic + "/" + partition,
                         MOVE_PATIENCE,
-                        () -> isCaughtUp(node, topic, partition));
+                        () -> isCaughtUp(node, topic, partition) || hasMovedAway(node, topic, partition));
             }
         }
+    }
+
+    private boolean hasMovedAway(int node, String topic, int partition) {
+        return routes(topic).stream()
+                .anyMatch(route -> route.partition().partition() == partition
+                        && !route.replicaNodes().contains(node));
     }
 
     private List<PartitionDescription> routes(String topic) {
