@@ -62,6 +62,7 @@ public final class ClusterFormation {
     public Outcome run() throws IOException, InterruptedException {
         long started = System.currentTimeMillis();
         long reminded = started;
+        int others = initialNodes.size() - (initialNodes.containsKey(self().getNodeId()) ? 1 : 0);
         while (true) {
             Formation stored = identity.formation();
             if (stored != null && (isFounder(stored) || identity.replica(GroupId.METADATA) != null)) {
@@ -74,9 +75,7 @@ public final class ClusterFormation {
                     return adopt(answer, stored);
                 }
             }
-            if (stored == null
-                    && answers.size() == initialNodes.size() - (initialNodes.containsKey(self().getNodeId()) ? 1 : 0)
-                    && isLowest()) {
+            if (stored == null && answers.size() == others && isLowest()) {
                 Formation formation = form(answers);
                 identity.storeFormation(formation);
                 LOG.info("formed cluster {} of {} nodes", formation.getClusterId(), formation.getMembersCount());
@@ -87,7 +86,7 @@ public final class ClusterFormation {
                 LOG.warn(
                         "waiting for the other nodes in cluster.initial-nodes: {} of {} have answered",
                         answers.size(),
-                        initialNodes.size() - 1);
+                        others);
             }
             Thread.sleep(RETRY_MS);
         }
