@@ -10,10 +10,10 @@ final class DiskScripts {
 
     static void damage(Run run, Damage damage) throws Exception {
         int victim = run.anyNode();
-        for (int round = 0; run.goesOn(); round++) {
+        Damage.Kind[] kinds = {Damage.Kind.SEGMENTS, Damage.Kind.INDEXES, Damage.Kind.RAFT_LOG};
+        for (int round = 0; run.goesOn() || round < kinds.length; round++) {
             run.calm(2, 4);
             run.kill(victim);
-            Damage.Kind[] kinds = {Damage.Kind.SEGMENTS, Damage.Kind.INDEXES, Damage.Kind.RAFT_LOG};
             run.damage(victim, damage, kinds[round % kinds.length]);
             startOrReplace(run, victim);
             run.awaitProgress(Scenarios.PROGRESS);
