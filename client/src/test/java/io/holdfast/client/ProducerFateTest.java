@@ -178,7 +178,9 @@ class ProducerFateTest {
 
             assertThat(failure.reason()).isEqualTo(ErrorReason.TOPIC_DELETED);
             assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
-            assertThat(published).hasSize(1);
+            assertThat(published) // it may be repeated until the routes arrive
+                    .extracting(request -> request.getPartition().getTopicId())
+                    .containsOnly(1L);
         }
     }
 

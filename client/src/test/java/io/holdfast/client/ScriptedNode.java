@@ -1,7 +1,9 @@
 package io.holdfast.client;
 
 import com.google.protobuf.util.Durations;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.v1.AssignedPartition;
@@ -78,6 +80,18 @@ final class ScriptedNode implements AutoCloseable {
                 .addService(new Streams())
                 .build()
                 .start();
+        answerOnce();
+    }
+
+    /** The first call of a JVM loads gRPC. On a busy machine, that takes longer than clients wait for a first answer. */
+    private void answerOnce() {
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(address()).usePlaintext().build();
+        try {
+            LogServiceGrpc.newBlockingStub(channel).openProducer(OpenProducerRequest.getDefaultInstance());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     String address() {
