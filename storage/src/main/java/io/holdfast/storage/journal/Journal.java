@@ -284,16 +284,16 @@ public final class Journal implements Closeable {
 
     private void drop(JournalFile file) throws IOException {
         file.close();
-        if (unneeded.size()
-                < settings.filesMax() / 2) { // writing over an existing file is faster than letting a new one grow
+        // Writing over an existing file is faster than letting a new one grow.
+        if (unneeded.size() < settings.filesMax() / 2) {
             Path kept = folder.resolve(file.number() + UNNEEDED);
             Files.move(file.path(), kept);
             unneeded.add(kept);
         } else {
             Files.delete(file.path());
         }
-        DurableDirectory.force(
-                folder); // if this file returned after a power failure and the next did not, that would be a gap
+        // If a power failure restored this file but not the next one, the journal would have a gap.
+        DurableDirectory.force(folder);
     }
 
     @Override

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalFile implements Closeable {
     static final int ALIGNMENT = 512;
-    /** Small, because Linux keeps the bytes of one write in one folio, and later flushes go through all blocks of a folio. */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(16 << 10);
 
     private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9a-f]{16})-([0-9a-f]{16})\\.journal");
