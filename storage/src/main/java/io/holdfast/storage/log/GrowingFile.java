@@ -49,11 +49,7 @@ final class GrowingFile implements Closeable {
         ByteBuffer room = bytes <= pool.bufferBytes() / 2 ? roomFor(bytes, pool) : null;
         if (room == null) {
             writeTail();
-            channel.position(written);
-            long left = bytes;
-            while (left > 0) {
-                left -= channel.write(parts);
-            }
+            write(parts, bytes);
             written += bytes;
         } else {
             for (ByteBuffer part : parts) {
@@ -61,6 +57,18 @@ final class GrowingFile implements Closeable {
             }
         }
         size += bytes;
+    }
+
+    private void write(ByteBuffer[] parts, long bytes) throws IOException {
+        if (parts.length == 1) {
+            writeFully(channel, parts[0], written);
+            return;
+        }
+        channel.position(written); // a write of several parts cannot name its position
+        long left = bytes;
+        while (left > 0) {
+            left -= channel.write(parts);
+        }
     }
 
     private @Nullable ByteBuffer roomFor(long bytes, BufferPool pool) throws IOException {

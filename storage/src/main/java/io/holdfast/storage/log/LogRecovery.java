@@ -45,7 +45,7 @@ final class LogRecovery {
     /** Missing frames whose payload the Raft log keeps. */
     private final Set<FrameId> lost;
 
-    /** Whether the Raft log expects any frame. If not, nothing after the checkpoint matters, and none of it may be flushed. */
+    /** Whether the Raft log expects any frame. If not, the bytes after the checkpoint are not needed, and can be incomplete. */
     private final boolean needsFrames;
 
     private final Map<FrameId, PendingFrame> found = new HashMap<>();
