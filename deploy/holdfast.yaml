@@ -69,7 +69,8 @@ partitions:
   # experimental: do not use it for data that you need. All nodes must have the same value, and it cannot change later.
   engine: ratis
   # For the shared engine: size of the entries that the journal keeps. A replica that is further behind copies a checkpoint. A restart
-  # reads the whole journal. Under load, it can take twice this space. It replaces raft.checkpoint-entries and raft.log-*.
+  # reads the whole journal. Under load, the journal can take twice this space. With the shared engine, raft.checkpoint-entries and
+  # raft.log-* apply only to the metadata group.
   journal-size: 512MiB
   # A partition hibernates if nothing was written or requested for this time: all nodes close its replicas, which then use no
   # threads and no processor time. The next write activates it within some tens of milliseconds. A partition that is written to
