@@ -37,6 +37,16 @@ public final class BackupAdmin {
         this.topics = new TopicAdmin(calls);
     }
 
+    /** All topics, by name. Unlike {@link TopicAdmin#list()}, it includes every change that was made before the call, or fails. */
+    public List<Topic> topics() {
+        return topics.list("", true);
+    }
+
+    /** All queue groups. Unlike {@link QueueGroupAdmin#list()}, it includes every change that was made before the call, or fails. */
+    public List<QueueGroup> queueGroups() {
+        return new QueueGroupAdmin(calls).list("", true);
+    }
+
     /**
      * Reads batches from an offset on. The first batch may start before the offset. At the end of the log there are none.
      *

@@ -109,10 +109,15 @@ public final class QueueGroupAdmin {
 
     /** The groups of a topic, by name. */
     public List<QueueGroup> list(String topic) {
+        return list(topic, false);
+    }
+
+    List<QueueGroup> list(String topic, boolean linearizable) {
         List<QueueGroup> groups = new ArrayList<>();
         String page = "";
         do {
             ListQueueGroupsRequest request = ListQueueGroupsRequest.newBuilder()
+                    .setLinearizable(linearizable)
                     .setTopic(topic)
                     .setPageToken(page)
                     .build();

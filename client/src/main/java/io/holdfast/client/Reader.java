@@ -54,7 +54,8 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
         gates = new SplitGates(timer);
         routesChanged = () -> timer.execute(this::discover);
         routes.partitions(settings.topic(), PATIENCE, check::notFound);
-        Topic topic = topics.get(settings.topic()); // the routes may be those of a deleted topic with the same name
+        // The routes may be those of a deleted topic with the same name.
+        Topic topic = topics.get(settings.topic(), needsAllPartitionsNow(settings));
         topicId = topic.id();
         int partitions = topic.config().partitions();
         Integer only = settings.partition();
@@ -94,6 +95,12 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
                 ALIVE_CHECK_SECONDS,
                 ALIVE_CHECK_SECONDS,
                 TimeUnit.SECONDS);
+    }
+
+    /** A reader without an end finds further partitions later. One with an end would finish without their records. */
+    private static boolean needsAllPartitionsNow(ReaderSettings settings) {
+        boolean hasEnd = settings.until() != null || !settings.follow();
+        return hasEnd && settings.partition() == null && !settings.mode().equals(ReadMode.any());
     }
 
     private TopicPartition partition(int partition) {

@@ -123,12 +123,20 @@ public final class TopicAdmin {
     }
 
     /**
-     * The topic with this name.
+     * The topic with this name, as the node that answers knows it.
      *
      * @throws HoldfastException TOPIC_NOT_FOUND if there is no topic with this name
      */
     public Topic get(String name) {
-        GetTopicRequest request = GetTopicRequest.newBuilder().setName(name).build();
+        return get(name, false);
+    }
+
+    /** @param linearizable whether the answer must include every earlier change */
+    Topic get(String name, boolean linearizable) {
+        GetTopicRequest request = GetTopicRequest.newBuilder()
+                .setName(name)
+                .setLinearizable(linearizable)
+                .build();
         return TopicMessages.fromProto(
                 calls.repeat(TopicServiceGrpc::newBlockingStub, service -> service.getTopic(request))
                         .getTopic());
@@ -141,11 +149,16 @@ public final class TopicAdmin {
 
     /** All topics whose name starts with the prefix, by name. */
     public List<Topic> list(String prefix) {
+        return list(prefix, false);
+    }
+
+    List<Topic> list(String prefix, boolean linearizable) {
         List<Topic> topics = new ArrayList<>();
         String page = "";
         do {
             ListTopicsRequest request = ListTopicsRequest.newBuilder()
                     .setPrefix(prefix)
+                    .setLinearizable(linearizable)
                     .setPageToken(page)
                     .build();
             ListTopicsResponse response =
@@ -199,7 +212,7 @@ public final class TopicAdmin {
 
     /** The offset of a position in each partition of a topic, in order. */
     public List<Long> offsets(String topic, Position at) {
-        Topic found = get(topic);
+        Topic found = get(topic, true);
         return offsets(
                 IntStream.range(0, found.config().partitions())
                         .mapToObj(partition -> new TopicPartition(topic, partition, found.id()))

@@ -53,7 +53,7 @@ import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.replica.PeerWatch;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
-import io.holdfast.node.request.MetadataRefreshRetry;
+import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestMemory;
@@ -285,7 +285,8 @@ public final class Node implements Closeable {
                 new Forwarder(state, channels, threads.timer, metrics),
                 metrics,
                 security.guard()
-                        .around(new MetadataRefreshRetry(state, metadataClient).around(operations.remembering(server))),
+                        .around(new MetadataRefresh(state, metadataClient, threads.requests)
+                                .around(operations.remembering(server))),
                 threads.requests,
                 threads.timer);
         LogServices log = new LogServices(node, disk::isNearlyFull);

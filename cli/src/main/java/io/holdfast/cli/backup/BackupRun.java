@@ -78,7 +78,7 @@ final class BackupRun {
         String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
         List<QueueGroupPart> queueGroups = queueGroups();
         List<ConsumerGroupPart> consumerGroups = consumerGroups();
-        List<Topic> topics = client.topics().list();
+        List<Topic> topics = client.backups().topics();
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
         for (Topic topic : topics) {
             List<ScheduledRecord> records = scheduled(client, topic.name());
@@ -148,7 +148,7 @@ final class BackupRun {
 
     private List<QueueGroupPart> queueGroups() {
         List<QueueGroupPart> parts = new ArrayList<>();
-        for (QueueGroup group : client.queueGroups().list()) {
+        for (QueueGroup group : client.backups().queueGroups()) {
             List<Long> floors = new ArrayList<>();
             List<byte[]> deadLetterStates = new ArrayList<>();
             for (QueueGroupDescription.Partition partition :
@@ -216,11 +216,16 @@ final class BackupRun {
             ranges.add(new Range(starts.get(p), Math.max(starts.get(p), ends.get(p))));
         }
         return new TopicPart(
-                topic.name(), topic.id(), settings(topic.config()), ranges, keys(topic.name()), topic.deadLetters());
+                topic.name(),
+                topic.id(),
+                settings(topic.config()),
+                ranges,
+                keys(topic.name(), partitions),
+                topic.deadLetters());
     }
 
     /** Null if all partitions have equal shares of the keys. */
-    private @Nullable List<Keys> keys(String topic) throws IOException {
+    private @Nullable List<Keys> keys(String topic, int partitions) throws IOException {
         List<PartitionDescription> routes = client.topics().partitions(topic);
         boolean equal = true;
         List<Keys> keys = new ArrayList<>();
@@ -228,7 +233,7 @@ final class BackupRun {
             long first = route.keys().hashFirst();
             long last = route.keys().hashLast();
             PartitionKeys.Split split = route.keys().split();
-            if (first > last) {
+            if (first > last || routes.size() != partitions) {
                 throw new IOException("run it again in a moment: topic " + topic + " is getting more partitions");
             }
             int partition = route.partition().partition();

@@ -6,28 +6,51 @@ import io.holdfast.consensus.SharedCall;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.GetTopicRequest;
+import io.holdfast.v1.ListQueueGroupsRequest;
+import io.holdfast.v1.ListScheduledRequest;
+import io.holdfast.v1.ListTopicsRequest;
+import io.holdfast.v1.PlanQueueGroupPurgeRequest;
+import io.holdfast.v1.SeekConsumerGroupRequest;
+import io.holdfast.v1.SeekQueueGroupRequest;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Refreshes the node's metadata before the node reports that a topic, partition or group does not exist, and runs the
- * operation once more if the metadata have changed: the node may have been down or paused when the topic was created.
+ * Refreshes the node's metadata where an old copy would give a wrong answer. The copy is old if the node was down, paused or cut off.
+ *
+ * <ul>
+ *   <li>Before an operation that must cover all partitions of a topic, and before a linearizable request.
+ *   <li>Before the node reports that a topic, partition or group does not exist. If the metadata have changed, the operation runs again.
+ * </ul>
+ *
  * However many requests ask, at most two refreshes are in progress. Any thread.
  */
-public final class MetadataRefreshRetry {
+public final class MetadataRefresh {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Requests that would leave out the partitions that this node does not know. */
+    private static final Set<Class<?>> FOR_ALL_PARTITIONS = Set.of(
+            ListScheduledRequest.class,
+            PlanQueueGroupPurgeRequest.class,
+            SeekConsumerGroupRequest.class,
+            SeekQueueGroupRequest.class);
 
     private final ClusterState state;
     private final MetadataClient metadata;
+    private final Executor executor;
     private final SharedCall<Void> refreshes = new SharedCall<>(this::refresh);
 
-    public MetadataRefreshRetry(ClusterState state, MetadataClient metadata) {
+    public MetadataRefresh(ClusterState state, MetadataClient metadata, Executor executor) {
         this.state = state;
         this.metadata = metadata;
+        this.executor = executor;
     }
 
-    /** The same registry, with each operation retried after a refresh if it does not find something. */
+    /** The same registry, whose operations refresh the metadata when they need to. */
     public ApiRegistry around(ApiRegistry registry) {
         return new ApiRegistry() {
             @Override
@@ -55,9 +78,11 @@ public final class MetadataRefreshRetry {
         return new ApiService.Unary<>(one.method(), around(one.operation()));
     }
 
-    /** The same operation, which is retried after a refresh if it does not find something. */
-    <Q, R> Operation<Q, R> around(Operation<Q, R> operation) {
+    private <Q, R> Operation<Q, R> around(Operation<Q, R> operation) {
         return (context, request) -> {
+            if (needsCurrentMetadata(request)) {
+                return refreshed().thenComposeAsync(ok -> operation.run(context, request), executor);
+            }
             long known = state.image().version();
             Supplier<CompletableFuture<R>> attempt = () -> operation.run(context, request);
             return caught(attempt)
@@ -65,6 +90,13 @@ public final class MetadataRefreshRetry {
                             ? retry(known, failure, attempt)
                             : CompletableFuture.failedFuture(failure));
         };
+    }
+
+    private static boolean needsCurrentMetadata(Object request) {
+        return (request instanceof GetTopicRequest topic && topic.getLinearizable())
+                || (request instanceof ListTopicsRequest topics && topics.getLinearizable())
+                || (request instanceof ListQueueGroupsRequest groups && groups.getLinearizable())
+                || FOR_ALL_PARTITIONS.contains(request.getClass());
     }
 
     private static <T> CompletableFuture<T> caught(Supplier<CompletableFuture<T>> attempt) {
@@ -85,19 +117,21 @@ public final class MetadataRefreshRetry {
     }
 
     private <T> CompletableFuture<T> retry(long known, Throwable notFound, Supplier<CompletableFuture<T>> attempt) {
-        return refreshes.ask().handle((ok, failure) -> failure).thenCompose(failure -> {
-            if (failure != null) {
-                return CompletableFuture.failedFuture(Refusal.later(
-                        ErrorReason.ERROR_REASON_UNAVAILABLE,
-                        "try again in a moment: node " + state.nodeId()
-                                + " does not know it, and could not refresh its metadata to make sure",
-                        Duration.ofMillis(200)));
-            }
-            return state.image().version() > known ? attempt.get() : CompletableFuture.failedFuture(notFound);
+        return refreshed()
+                .thenCompose(ok ->
+                        state.image().version() > known ? attempt.get() : CompletableFuture.failedFuture(notFound));
+    }
+
+    /** Completes when this node knows everything that was decided before the call. Otherwise it fails with UNAVAILABLE. */
+    private CompletableFuture<Void> refreshed() {
+        return refreshes.ask().exceptionally(failure -> {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: node " + state.nodeId() + " could not refresh its metadata",
+                    Duration.ofMillis(200));
         });
     }
 
-    /** Completes when this node knows everything that was decided before the call. */
     private CompletableFuture<Void> refresh() {
         return metadata.current(REFRESH_TIMEOUT).thenAccept(state::publish);
     }
