@@ -230,6 +230,12 @@ public final class ProducerTable implements ReplicatedTable {
                 .build();
     }
 
+    /** 0 if the producer is not known in this epoch. */
+    long nextSequence(long producerId, int epoch) {
+        State state = states.get(producerId);
+        return state == null || state.epoch != epoch ? 0 : state.nextSequence;
+    }
+
     private static ProducerTable load(ComponentRows rows) throws IOException {
         ProducerTable table = new ProducerTable();
         rows.readAll((key, value) -> table.put(key.getLong(), ProducerRow.parseFrom(value)));

@@ -22,9 +22,12 @@ public final class ReplicaProducers implements ReplicaComponent {
                 .thenApply(ok -> replica.ask(ProducerTable.TYPE, table -> Optional.ofNullable(table.row(producerId))));
     }
 
-    /** What this replica knows of a producer now. Batches that were acknowledged a moment ago may be missing. */
-    public Optional<ProducerRow> known(long producerId) {
-        return replica.ask(ProducerTable.TYPE, table -> Optional.ofNullable(table.row(producerId)));
+    /**
+     * The sequence that this replica expects from a producer now; 0 if it does not know the producer in this epoch. Batches that were
+     * acknowledged a moment ago may not count yet.
+     */
+    public long nextSequence(long producerId, int epoch) {
+        return replica.ask(ProducerTable.TYPE, table -> table.nextSequence(producerId, epoch));
     }
 
     /** Removes producers that were idle for too long, and the longest idle ones above the cap. Does nothing unless this replica leads. */

@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * has flushed the batch. Called by one thread at a time; answers come on others.
  */
 final class KafkaProduce {
-    /** Kafka's sequences are numbers of 31 bits. */
-    private static final long SEQUENCES = 1L << 31;
-
     private final GatewayOperations operations;
     private final Supplier<RequestContext> context;
     private final AtomicLong correlations = new AtomicLong();
@@ -49,7 +46,7 @@ final class KafkaProduce {
     KafkaProduce(NodeContext node, GatewayOperations operations, Supplier<RequestContext> context) {
         this.operations = operations;
         this.context = context;
-        this.sequences = new KafkaSequences(node, SEQUENCES);
+        this.sequences = KafkaSequences.of(node.state());
     }
 
     /** Completes with null if the client wants no answer. */

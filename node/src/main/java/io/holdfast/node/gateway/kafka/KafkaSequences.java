@@ -3,33 +3,44 @@ package io.holdfast.node.gateway.kafka;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
-import io.holdfast.internal.v1.ProducerRow;
-import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TopicPartition;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's producers count records with 31 bits and begin again at 0; Holdfast's sequences go on. Finds the number that is meant: the one
- * nearest to what the producer sent last, or to what the partition expects. One thread at a time.
+ * Kafka's producers count records with 31 bits and begin again at 0; Holdfast's sequences go on. This class finds the sequence that a
+ * producer means: the one nearest to what the partition expects. It remembers nothing, because the producer may have sent any number of
+ * records to other leaders since its last batch here. Any thread.
  */
 final class KafkaSequences {
-    private static final int PLACES_MAX = 10_000;
+    private static final long MODULUS = 1L << 31;
 
-    private final NodeContext node;
-    private final long modulus;
-    private final Map<Place, Long> last = new HashMap<>();
+    private final Expectation expectation;
 
-    private record Place(TopicPartition partition, long producerId, short epoch) {}
+    /** What the partitions of this node expect from producers. */
+    interface Expectation {
+        /** 0 if the partition does not know the producer in this epoch. */
+        long nextSequence(TopicPartition partition, long producerId, int epoch);
+    }
 
-    /** @param modulus number of different sequences */
-    KafkaSequences(NodeContext node, long modulus) {
-        this.node = node;
-        this.modulus = modulus;
+    KafkaSequences(Expectation expectation) {
+        this.expectation = expectation;
+    }
+
+    static KafkaSequences of(ClusterState state) {
+        return new KafkaSequences((partition, producerId, epoch) -> {
+            try {
+                PartitionReplica replica = state.replica(state.group(partition));
+                return replica == null
+                        ? 0
+                        : replica.component(ReplicaProducers.class).nextSequence(producerId, epoch);
+            } catch (Refusal e) {
+                return 0; // the batch is refused for the same reason
+            }
+        });
     }
 
     /** The place of a batch in its producer's order; null if the producer does not care. */
@@ -39,45 +50,22 @@ final class KafkaSequences {
         if (batch.producerId() == RecordBatch.NO_PRODUCER) {
             return null;
         }
-        Place place = new Place(partition, batch.producerId(), batch.producerEpoch());
-        if (last.size() >= PLACES_MAX) { // what the partition expects replaces them
-            last.clear();
-        }
-        Long before = last.get(place);
-        long first = nearest(batch.baseSequence(), before == null ? expected(place) : before, modulus);
-        last.put(place, first);
+        long expected = expectation.nextSequence(partition, batch.producerId(), batch.producerEpoch());
         return Sequence.newBuilder()
                 .setProducerId(batch.producerId())
                 .setEpoch(batch.producerEpoch())
-                .setFirstSequence(first)
+                .setFirstSequence(nearest(batch.baseSequence(), expected))
                 .build();
     }
 
-    private long expected(Place place) {
-        PartitionReplica replica;
-        try {
-            replica = node.state().replica(node.state().group(place.partition));
-        } catch (Refusal e) {
-            return 0; // the batch is refused for the same reason
-        }
-        if (replica == null) {
-            return 0;
-        }
-        return replica.component(ReplicaProducers.class)
-                .known(place.producerId)
-                .filter(row -> (short) row.getEpoch() == place.epoch)
-                .map(ProducerRow::getNextSequence)
-                .orElse(0L);
-    }
-
     /** The number nearest to another one that has this remainder, and is not negative. */
-    static long nearest(long remainder, long to, long modulus) {
-        long candidate = to - Math.floorMod(to, modulus) + remainder;
-        if (candidate - to > modulus / 2) {
-            candidate -= modulus;
-        } else if (to - candidate > modulus / 2) {
-            candidate += modulus;
+    private static long nearest(long remainder, long to) {
+        long candidate = to - Math.floorMod(to, MODULUS) + remainder;
+        if (candidate - to > MODULUS / 2) {
+            candidate -= MODULUS;
+        } else if (to - candidate > MODULUS / 2) {
+            candidate += MODULUS;
         }
-        return candidate < 0 ? candidate + modulus : candidate;
+        return candidate < 0 ? candidate + MODULUS : candidate;
     }
 }
