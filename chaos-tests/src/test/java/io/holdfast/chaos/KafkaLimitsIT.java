@@ -11,46 +11,46 @@ import io.holdfast.v1.ReadFormat;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
+import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.RequestHeaderData;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Clients that are silent for long, do not read, or send what no client sends. */
 class KafkaLimitsIT extends KafkaCluster {
-    private static final short METADATA = 3;
-    private static final short OFFSET_COMMIT = 8;
-    private static final short VERSION = 8;
-    private static final short OFFSET_COMMIT_VERSION = 2;
-    private static final short HEADER_VERSION = 1;
+    private static final short METADATA_VERSION = 8;
+    /** Of requests about offsets, and of Produce. */
+    private static final short VERSION = 3;
+
     private static final int UNREAD_BYTES_MAX = 256 << 20;
 
     @BeforeAll
     static void start() throws IOException {
         shareForKafka(1, List.of("producers.idle-expiry=1s", "raft.checkpoint-interval=1s"));
-    }
-
-    private static SocketChannel connect() throws IOException {
-        String address = cluster.address(1);
-        return SocketChannel.open(new InetSocketAddress(address.substring(0, address.indexOf(':')), 9092));
     }
 
     /** Partitions forget producers that are silent for a day; here, for a second. */
@@ -93,23 +93,8 @@ class KafkaLimitsIT extends KafkaCluster {
 
     /** A request for all topics, with its length. */
     private static ByteBuffer metadataRequest(int correlationId) {
-        return request(METADATA, VERSION, correlationId, "x".repeat(30_000), new MetadataRequestData().setTopics(null));
-    }
-
-    private static ByteBuffer request(short key, short version, int correlationId, String clientId, ApiMessage body) {
-        RequestHeaderData header = new RequestHeaderData()
-                .setRequestApiKey(key)
-                .setRequestApiVersion(version)
-                .setCorrelationId(correlationId)
-                .setClientId(clientId);
-        ObjectSerializationCache cache = new ObjectSerializationCache();
-        int size = header.size(cache, HEADER_VERSION) + body.size(cache, version);
-        ByteBufferAccessor out = new ByteBufferAccessor(ByteBuffer.allocate(Integer.BYTES + size));
-        out.writeInt(size);
-        header.write(out, cache, HEADER_VERSION);
-        body.write(out, cache, version);
-        out.flip();
-        return out.buffer();
+        return KafkaSocket.request(
+                new MetadataRequestData().setTopics(null), METADATA_VERSION, correlationId, "x".repeat(30_000));
     }
 
     /** The node stops reading from a client that does not read, and answers everything when it does. */
@@ -119,7 +104,8 @@ class KafkaLimitsIT extends KafkaCluster {
             client.topics().create("unread-" + i + "-".repeat(200), 10, 1);
         }
         int sent = 0;
-        try (SocketChannel socket = connect()) {
+        try (KafkaSocket connection = KafkaSocket.to(cluster, 1)) {
+            SocketChannel socket = connection.channel();
             socket.configureBlocking(false);
             ByteBuffer request = metadataRequest(sent);
             long bytes = 0;
@@ -138,11 +124,8 @@ class KafkaLimitsIT extends KafkaCluster {
             }
             assertThat(client.topics().list()).as("others are served").isNotEmpty();
             socket.configureBlocking(true);
-            DataInputStream in = new DataInputStream(socket.socket().getInputStream());
             for (int i = 0; i < sent; i++) {
-                byte[] response = new byte[in.readInt()];
-                in.readFully(response);
-                assertThat(ByteBuffer.wrap(response).getInt()).isEqualTo(i);
+                assertThat(connection.receiveFrame().getInt()).isEqualTo(i);
             }
         }
         assertThat(sent).isPositive();
@@ -152,13 +135,12 @@ class KafkaLimitsIT extends KafkaCluster {
     @Test
     void shouldForgetAnOffsetWhenANegativeOneIsCommitted() throws Exception {
         client.topics().create("again", 1, 1);
-        TopicPartition place = TopicPartition.newBuilder().setTopic("again").build();
         var committed = new org.apache.kafka.common.TopicPartition("again", 0);
         try (Admin admin = Admin.create(settings(Map.of()))) {
             admin.alterConsumerGroupOffsets("readers", Map.of(committed, new OffsetAndMetadata(5)))
                     .all()
                     .get();
-            assertThat(commit("readers", place, -2)).isZero();
+            assertThat(commit("readers", "again", -2)).isZero();
             assertThat(admin.listConsumerGroupOffsets("readers")
                             .partitionsToOffsetAndMetadata()
                             .get())
@@ -167,26 +149,87 @@ class KafkaLimitsIT extends KafkaCluster {
     }
 
     /** Commits an offset as no member of the group, and returns the error code. */
-    private static short commit(String group, TopicPartition place, long offset) throws IOException {
-        OffsetCommitRequestData commit = new OffsetCommitRequestData()
+    private static short commit(String group, String topic, long offset) throws IOException {
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, commitRequest(group, topic, offset));
+            return commitError(socket);
+        }
+    }
+
+    private static OffsetCommitRequestData commitRequest(String group, String topic, long offset) {
+        return new OffsetCommitRequestData()
                 .setGroupId(group)
                 .setTopics(List.of(new OffsetCommitRequestTopic()
-                        .setName(place.getTopic())
-                        .setPartitions(List.of(new OffsetCommitRequestPartition()
-                                .setPartitionIndex(place.getPartition())
-                                .setCommittedOffset(offset)))));
-        try (SocketChannel socket = connect()) {
-            socket.write(request(OFFSET_COMMIT, OFFSET_COMMIT_VERSION, 1, "client", commit));
-            DataInputStream in = new DataInputStream(socket.socket().getInputStream());
-            byte[] response = new byte[in.readInt()];
-            in.readFully(response);
-            ByteBuffer body = ByteBuffer.wrap(response, Integer.BYTES, response.length - Integer.BYTES);
-            return new OffsetCommitResponseData(new ByteBufferAccessor(body), OFFSET_COMMIT_VERSION)
-                    .topics()
-                    .get(0)
-                    .partitions()
-                    .get(0)
-                    .errorCode();
+                        .setName(topic)
+                        .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)))));
+    }
+
+    private static short commitError(KafkaSocket socket) throws IOException {
+        return socket.receive(VERSION, new OffsetCommitResponseData())
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorCode();
+    }
+
+    /** A consumer commits when it loses its partitions, and joins again without waiting for the result. */
+    @Test
+    void shouldCommitBeforeLaterRequestsOfTheConnectionChangeTheGroup() throws Exception {
+        client.topics().create("revoked", 1, 1);
+        try (Admin admin = Admin.create(settings(Map.of()));
+                KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            var partition = new org.apache.kafka.common.TopicPartition("revoked", 0);
+            admin.alterConsumerGroupOffsets("movers", Map.of(partition, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+            JoinGroupRequestData join = new JoinGroupRequestData()
+                    .setGroupId("movers")
+                    .setProtocolType("consumer")
+                    .setSessionTimeoutMs(60_000)
+                    .setRebalanceTimeoutMs(60_000);
+            join.protocols().add(new JoinGroupRequestProtocol().setName("range"));
+
+            socket.send(VERSION, commitRequest("movers", "revoked", 2), commitRequest("movers", "revoked", 3), join);
+
+            assertThat(commitError(socket)).isZero();
+            assertThat(commitError(socket)).isZero();
+            assertThat(socket.receive(VERSION, new JoinGroupResponseData()).errorCode())
+                    .isZero();
+        }
+    }
+
+    /** With acks=0, a producer closes its connection as soon as it has written the last request. */
+    @Test
+    void shouldStoreRecordsThatArrivedBeforeTheirConnectionClosed() throws Exception {
+        client.topics().create("unconfirmed", 1, 1);
+        ProduceRequestData produce = new ProduceRequestData().setAcks((short) 0);
+        produce.topicData()
+                .add(new TopicProduceData()
+                        .setName("unconfirmed")
+                        .setPartitionData(List.of(new PartitionProduceData()
+                                .setRecords(MemoryRecords.withRecords(
+                                        Compression.NONE, new SimpleRecord(1, new byte[] {1}))))));
+        for (int connection = 0; connection < 10; connection++) {
+            try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+                socket.send(VERSION, Collections.nCopies(50, produce).toArray(ProduceRequestData[]::new));
+            }
+        }
+        TestCluster.await(
+                "all records",
+                TestCluster.PATIENCE,
+                () -> client.topics().offsets("unconfirmed", Position.latest()).equals(List.of(500L)));
+    }
+
+    /** The client then asks again, in the newest version that the response names. */
+    @Test
+    void shouldTellANewerClientWhichVersionsThereAre() throws Exception {
+        byte[] version99 = {0, 0, 0, 11, 0, 18, 0, 99, 0, 0, 0, 1, 0, 0, 0};
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.channel().write(ByteBuffer.wrap(version99));
+            ApiVersionsResponseData response = socket.receive((short) 0, new ApiVersionsResponseData());
+            assertThat(response.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+            assertThat(response.apiKeys().find(response.apiKey())).isNotNull();
         }
     }
 
@@ -202,10 +245,9 @@ class KafkaLimitsIT extends KafkaCluster {
             "GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII)
         };
         for (byte[] bytes : nonsense) {
-            try (SocketChannel socket = connect()) {
-                socket.socket().setSoTimeout((int) TestCluster.PATIENCE.toMillis());
-                socket.write(ByteBuffer.wrap(bytes));
-                assertThat(socket.socket().getInputStream().read()).isEqualTo(-1);
+            try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+                socket.channel().write(ByteBuffer.wrap(bytes));
+                assertThat(socket.channel().socket().getInputStream().read()).isEqualTo(-1);
             }
         }
         assertThat(client.topics().list()).isNotNull();

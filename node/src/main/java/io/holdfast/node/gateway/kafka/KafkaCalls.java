@@ -171,7 +171,7 @@ final class KafkaCalls {
             case OFFSET_COMMIT -> offsets.commit(from.context(), (OffsetCommitRequestData) request.body());
             case OFFSET_FETCH -> offsets.fetch(from.context(), (OffsetFetchRequestData) request.body(), version);
             case INIT_PRODUCER_ID -> initProducer(from, (InitProducerIdRequestData) request.body());
-            case API_VERSIONS -> CompletableFuture.completedFuture(versions());
+            case API_VERSIONS -> CompletableFuture.completedFuture(versions(request.isKnown()));
             case SASL_HANDSHAKE ->
                 CompletableFuture.completedFuture(from.sasl().handshake((SaslHandshakeRequestData) request.body()));
             case SASL_AUTHENTICATE ->
@@ -181,8 +181,9 @@ final class KafkaCalls {
     }
 
     /** A client that asks in a version that nobody knows learns in version 0 which ones there are. */
-    private static ApiVersionsResponseData versions() {
-        ApiVersionsResponseData response = new ApiVersionsResponseData();
+    private static ApiVersionsResponseData versions(boolean isKnown) {
+        ApiVersionsResponseData response = new ApiVersionsResponseData()
+                .setErrorCode(isKnown ? KafkaErrors.NONE : KafkaErrors.UNSUPPORTED_VERSION);
         for (KafkaApi api : KafkaApi.values()) {
             response.apiKeys()
                     .add(new ApiVersion()

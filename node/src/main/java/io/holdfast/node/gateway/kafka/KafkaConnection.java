@@ -29,13 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection. Requests begin in the order in which they came, without waiting for the ones before, and are answered in this order.
- * The connection is not read while much is unanswered.
+ * A client's connection. Requests begin in the order in which they came, and are answered in this order. Most do not wait
+ * for the ones before: see {@link RequestOrder}. The connection is not read while much is unanswered.
  */
 final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
@@ -59,14 +60,13 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final KafkaShares shares;
     private final KafkaSasl sasl;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final RequestOrder order;
     private final Deque<Answer> answers = new ArrayDeque<>();
     private long unansweredBytes;
     /** Memory of the request that arrives. */
     private RequestMemory.Request arriving;
     /** Completes when the last request may begin. */
     private volatile CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
-    /** Completes when the response to the last fetch has been sent. */
-    private CompletableFuture<Void> fetchSent = CompletableFuture.completedFuture(null);
 
     private volatile @Nullable Caller caller;
 
@@ -91,6 +91,7 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
         this.arriving = memory.request(Principal.ANONYMOUS);
         this.guard = operations.guard();
         this.inOrder = MoreExecutors.newSequentialExecutor(node.executor());
+        this.order = new RequestOrder(inOrder, closed);
         this.sasl = new KafkaSasl(node.state(), authenticator, this);
         this.produce = new KafkaProduce(node, operations, this::context);
         this.shares = new KafkaShares(node, operations);
@@ -226,14 +227,20 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
             RequestContext context = context();
             access.checkKnown(context.caller());
             int published = request.api() == KafkaApi.PRODUCE ? bytes.length : 0;
+            // With acks=0, records wait for the limits of their user also after the connection has closed. Other
+            // producers repeat them.
+            boolean outlivesConnection = request.body() instanceof ProduceRequestData records && records.acks() == 0;
+            RequestContext waiting = outlivesConnection ? context.until(new CompletableFuture<>()) : context;
             admitted = admitted.thenCompose(
-                            ok -> guard.admit(context, published, request.api().consumes()))
-                    .whenComplete((ok, failure) -> {
+                            ok -> guard.admit(waiting, published, request.api().consumes()))
+                    .handle((ok, failure) -> {
                         if (failure == null) {
-                            inOrder.execute(() -> begin(request, answer));
+                            inOrder.execute(() -> order.begin(
+                                    request.api(), answer.response, answer.sent, () -> run(request, answer)));
                         } else {
                             answer.response.completeExceptionally(failure);
                         }
+                        return null;
                     });
             if (!admitted.isDone()) {
                 readIfPossible();
@@ -242,25 +249,6 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
         } catch (RuntimeException | Error e) { // whatever it is, the client must not wait
             answer.response.completeExceptionally(e);
         }
-    }
-
-    private void begin(KafkaRequest request, Answer answer) {
-        if (request.api() != KafkaApi.FETCH) {
-            run(request, answer);
-            return;
-        }
-        CompletableFuture<Void> before = fetchSent; // one at a time, since responses are large
-        fetchSent = answer.sent;
-        CompletableFuture.anyOf(before, closed)
-                .thenRunAsync(
-                        () -> {
-                            if (closed.isDone()) {
-                                answer.response.cancel(false);
-                            } else {
-                                run(request, answer);
-                            }
-                        },
-                        inOrder);
     }
 
     private void run(KafkaRequest request, Answer answer) {
@@ -322,8 +310,14 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
         closed.complete(null);
         counted.closed();
         arriving.end();
-        produce.close();
-        shares.close();
+        // Requests that have arrived still begin: with acks=0, a producer closes the connection without waiting for
+        // them.
+        inOrder.execute(() -> admitted.whenCompleteAsync(
+                (ok, failure) -> {
+                    produce.close();
+                    shares.close();
+                },
+                inOrder));
     }
 
     @Override

@@ -111,7 +111,11 @@ final class KafkaProduce {
         }
         CompletableFuture<PublishStreamResponse> answer = new CompletableFuture<>();
         unanswered.put(request.getCorrelationId(), answer);
-        stream().onNext(request.build());
+        if (responses.isCancelled()) { // the stream has failed, and answers nothing more
+            answer.cancel(false);
+        } else {
+            stream().onNext(request.build());
+        }
         return answer;
     }
 
@@ -140,9 +144,10 @@ final class KafkaProduce {
                         .setLogStartOffset(0);
     }
 
+    /** Ends the stream when all batches have their result. Until then they count for the memory of requests. */
     void close() {
-        responses.cancel();
-        unanswered.values().forEach(answer -> answer.cancel(false));
+        CompletableFuture.allOf(unanswered.values().toArray(CompletableFuture[]::new))
+                .whenComplete((ok, failure) -> responses.cancel());
     }
 
     /** Stands where gRPC has the client of a stream. */

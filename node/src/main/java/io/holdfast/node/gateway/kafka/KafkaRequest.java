@@ -17,8 +17,9 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
  *
  * @param version in which the client wants the response, too
  * @param clientId for operators
+ * @param isKnown false if the client asks for versions in a version that is too new. The response then has version 0
  */
-record KafkaRequest(KafkaApi api, short version, int correlationId, String clientId, ApiMessage body) {
+record KafkaRequest(KafkaApi api, short version, int correlationId, String clientId, ApiMessage body, boolean isKnown) {
     private static final short VERSIONS_UNKNOWN = 0;
 
     /**
@@ -46,7 +47,12 @@ record KafkaRequest(KafkaApi api, short version, int correlationId, String clien
         }
         String client = header.clientId();
         return new KafkaRequest(
-                api, isKnown ? version : VERSIONS_UNKNOWN, header.correlationId(), client == null ? "" : client, body);
+                api,
+                isKnown ? version : VERSIONS_UNKNOWN,
+                header.correlationId(),
+                client == null ? "" : client,
+                body,
+                isKnown);
     }
 
     /** The response with its length. It refers to the records instead of copying them, and need not be released. */

@@ -172,7 +172,7 @@ class ClassicGroupTest {
         assertThat(resumed.leader()).as("it still leads").isEqualTo("a2");
         for (short version = KafkaApi.JOIN_GROUP.oldest; version <= KafkaApi.JOIN_GROUP.newest; version++) {
             JoinGroupResponseData response = KafkaGroups.response(resumed, version);
-            new KafkaRequest(KafkaApi.JOIN_GROUP, version, 1, "", new JoinGroupRequestData()).response(response);
+            new KafkaRequest(KafkaApi.JOIN_GROUP, version, 1, "", new JoinGroupRequestData(), true).response(response);
             assertThat(response.leader().equals("a2") && !response.skipAssignment())
                     .as("version %d: it assigns again", version)
                     .isFalse();

@@ -1,0 +1,71 @@
+package io.holdfast.chaos;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+
+/** A connection to Kafka's port, for tests that decide themselves which requests are sent when. Only for versions without tagged fields. */
+record KafkaSocket(SocketChannel channel) implements AutoCloseable {
+    private static final short HEADER_VERSION = 1;
+
+    static KafkaSocket to(RunningCluster cluster, int nodeId) throws IOException {
+        String address = cluster.address(nodeId);
+        SocketChannel channel =
+                SocketChannel.open(new InetSocketAddress(address.substring(0, address.indexOf(':')), 9092));
+        channel.socket().setSoTimeout((int) RunningCluster.PATIENCE.toMillis());
+        return new KafkaSocket(channel);
+    }
+
+    /** A request with its length. */
+    static ByteBuffer request(ApiMessage body, short version, int correlationId, String clientId) {
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(body.apiKey())
+                .setRequestApiVersion(version)
+                .setCorrelationId(correlationId)
+                .setClientId(clientId);
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        int size = header.size(cache, HEADER_VERSION) + body.size(cache, version);
+        ByteBufferAccessor out = new ByteBufferAccessor(ByteBuffer.allocate(Integer.BYTES + size));
+        out.writeInt(size);
+        header.write(out, cache, HEADER_VERSION);
+        body.write(out, cache, version);
+        out.flip();
+        return out.buffer();
+    }
+
+    /** Sends all requests with one write, and does not wait for responses. */
+    void send(short version, ApiMessage... requests) throws IOException {
+        ByteBuffer[] frames = new ByteBuffer[requests.length];
+        for (int i = 0; i < requests.length; i++) {
+            frames[i] = request(requests[i], version, i, "client");
+        }
+        while (frames[frames.length - 1].hasRemaining()) {
+            channel.write(frames);
+        }
+    }
+
+    /** The next response, beginning with its correlation id. */
+    ByteBuffer receiveFrame() throws IOException {
+        DataInputStream in = new DataInputStream(channel.socket().getInputStream());
+        byte[] response = new byte[in.readInt()];
+        in.readFully(response);
+        return ByteBuffer.wrap(response);
+    }
+
+    /** Reads the next response into an empty message, and returns that message. */
+    <T extends ApiMessage> T receive(short version, T response) throws IOException {
+        response.read(new ByteBufferAccessor(receiveFrame().position(Integer.BYTES)), version);
+        return response;
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}
