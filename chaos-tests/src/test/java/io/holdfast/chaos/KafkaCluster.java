@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -48,6 +49,14 @@ abstract class KafkaCluster extends HealthyCluster {
 
     static KafkaConsumer<String, String> consumer(Map<String, Object> more) {
         return new KafkaConsumer<>(settings(more), new StringDeserializer(), new StringDeserializer());
+    }
+
+    /** @param mode {@code implicit} or {@code explicit}: how the consumer acknowledges records */
+    static KafkaShareConsumer<String, String> shareConsumer(String group, String mode) {
+        return new KafkaShareConsumer<>(
+                settings(Map.of("group.id", group, "share.acknowledgement.mode", mode)),
+                new StringDeserializer(),
+                new StringDeserializer());
     }
 
     /** Publishes {@link #values}. */

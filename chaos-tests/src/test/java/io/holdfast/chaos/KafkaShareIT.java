@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.QueueConsumer;
 import io.holdfast.client.QueueDelivery;
@@ -23,7 +24,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -32,13 +32,6 @@ class KafkaShareIT extends KafkaCluster {
     @BeforeAll
     static void start() throws IOException {
         shareForKafka(3, List.of());
-    }
-
-    private static KafkaShareConsumer<String, String> member(String group, String mode) {
-        Map<String, Object> settings = new HashMap<>();
-        settings.put("group.id", group);
-        settings.put("share.acknowledgement.mode", mode);
-        return new KafkaShareConsumer<>(settings(settings), new StringDeserializer(), new StringDeserializer());
     }
 
     private static QueueGroupDescription.Partition only(String topic, String group) {
@@ -50,7 +43,7 @@ class KafkaShareIT extends KafkaCluster {
     void shouldShareAQueueWithHoldfastsConsumers() throws Exception {
         client.topics().create("jobs", 3, 3);
         List<String> seen = new ArrayList<>();
-        try (KafkaShareConsumer<String, String> kafkas = member("workers", "implicit");
+        try (KafkaShareConsumer<String, String> kafkas = shareConsumer("workers", "implicit");
                 QueueConsumer own = client.newQueueConsumer(QueueSettings.of("jobs", "workers"))) {
             kafkas.subscribe(List.of("jobs"));
             TestCluster.await("the group to exist", TestCluster.PATIENCE, () -> {
@@ -100,7 +93,7 @@ class KafkaShareIT extends KafkaCluster {
         client.topics().create("checked", 1, 3);
         send("checked", 4);
         List<String> accepted = new ArrayList<>();
-        try (KafkaShareConsumer<String, String> consumer = member("checkers", "explicit")) {
+        try (KafkaShareConsumer<String, String> consumer = shareConsumer("checkers", "explicit")) {
             consumer.subscribe(List.of("checked"));
             Map<String, Short> deliveries = new HashMap<>();
             TestCluster.await("all to be settled", TestCluster.PATIENCE, () -> {
@@ -135,7 +128,7 @@ class KafkaShareIT extends KafkaCluster {
                 QueueGroupConfig.builder().lease(Duration.ofSeconds(70)).build();
         client.queueGroups().create("leased", "patient", config);
         send("leased", 1);
-        try (KafkaShareConsumer<String, String> consumer = member("patient", "implicit")) {
+        try (KafkaShareConsumer<String, String> consumer = shareConsumer("patient", "implicit")) {
             consumer.subscribe(List.of("leased"));
             TestCluster.await(
                     "the record",
@@ -150,7 +143,7 @@ class KafkaShareIT extends KafkaCluster {
     void shouldGiveBackWhatAConsumerLeaves() throws Exception {
         client.topics().create("left", 1, 3);
         send("left", 5);
-        try (KafkaShareConsumer<String, String> leaving = member("leavers", "explicit")) {
+        try (KafkaShareConsumer<String, String> leaving = shareConsumer("leavers", "explicit")) {
             leaving.subscribe(List.of("left"));
             TestCluster.await(
                     "the records",
@@ -179,5 +172,19 @@ class KafkaShareIT extends KafkaCluster {
             admin.deleteShareGroups(Set.of("leavers")).all().get();
         }
         assertThat(client.queueGroups().list("left")).isEmpty();
+    }
+
+    /** Otherwise the consumer would ask for records again and again, and its application would never learn why none come. */
+    @Test
+    void shouldRefuseANameThatQueueGroupsCannotHave() {
+        client.topics().create("named", 1, 3);
+        try (KafkaShareConsumer<String, String> consumer = shareConsumer("team:a", "implicit")) {
+            consumer.subscribe(List.of("named"));
+            assertThatThrownBy(() -> TestCluster.await(
+                            "an error",
+                            TestCluster.PATIENCE,
+                            () -> !consumer.poll(POLL).isEmpty()))
+                    .hasMessageContaining("'team:a' is invalid");
+        }
     }
 }

@@ -13,7 +13,7 @@ import io.holdfast.v1.Start;
 import java.util.regex.Pattern;
 
 /** Validates the names and settings of queue groups, and fills in defaults. */
-final class GroupConfigs {
+public final class GroupConfigs {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,100}");
     private static final int TOPIC_NAME_MAX = 249;
 
@@ -34,7 +34,8 @@ final class GroupConfigs {
         return DeadLetterTopics.name(topic, group);
     }
 
-    static void checkName(String topic, String name) {
+    /** @throws Refusal if a queue group of this topic cannot have the name */
+    public static void checkName(String topic, String name) {
         if (!NAME.matcher(name).matches()) {
             throw Refusal.invalid(
                     "use a group name with 1 to 100 of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");

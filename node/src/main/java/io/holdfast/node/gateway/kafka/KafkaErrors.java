@@ -74,7 +74,7 @@ final class KafkaErrors {
     static short ofGroupAdmin(Throwable failure) {
         short code = of(failure);
         return switch (code) {
-            case GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, INVALID_REQUEST -> code;
+            case GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP -> code;
             default -> ofGroup(failure);
         };
     }
@@ -90,9 +90,19 @@ final class KafkaErrors {
         return code == NOT_ENOUGH_REPLICAS || code == NOT_ENOUGH_REPLICAS_AFTER_APPEND ? NOT_LEADER_OR_FOLLOWER : code;
     }
 
+    /** For the fetches of share groups. A group that is deleted meanwhile is created again by the next one. */
+    static short ofLease(Throwable failure) {
+        short code = ofRead(failure);
+        return code == GROUP_ID_NOT_FOUND ? NOT_LEADER_OR_FOLLOWER : code;
+    }
+
     /** For calls about a group. Members look for its coordinator again after a temporary failure. */
     static short ofGroup(Throwable failure) {
-        return of(failure) == TOPIC_AUTHORIZATION_FAILED ? GROUP_AUTHORIZATION_FAILED : NOT_COORDINATOR;
+        return switch (of(failure)) {
+            case TOPIC_AUTHORIZATION_FAILED -> GROUP_AUTHORIZATION_FAILED;
+            case INVALID_REQUEST -> INVALID_REQUEST;
+            default -> NOT_COORDINATOR;
+        };
     }
 
     /** A client repeats a write after the codes 19 and 20, and knows that it may have been stored after 20. */

@@ -161,7 +161,6 @@ final class KafkaMembers {
             case ERROR_REASON_MEMBER_FENCED, ERROR_REASON_GROUP_NOT_FOUND -> KafkaErrors.UNKNOWN_MEMBER_ID;
             case ERROR_REASON_INSTANCE_IN_USE -> KafkaErrors.UNRELEASED_INSTANCE_ID;
             case ERROR_REASON_GROUP_NOT_EMPTY -> KafkaErrors.INCONSISTENT_GROUP_PROTOCOL;
-            case ERROR_REASON_INVALID_REQUEST -> KafkaErrors.INVALID_REQUEST;
             default -> KafkaErrors.ofGroup(failure);
         };
     }

@@ -2,10 +2,12 @@ package io.holdfast.node.gateway.kafka;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.GroupOffsets;
 import io.holdfast.node.gateway.kafka.ClassicMember.Client;
+import io.holdfast.node.queue.GroupConfigs;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -96,6 +98,13 @@ final class KafkaShareGroups {
                                 || subscribed.stream().anyMatch(topic -> topic.length() > TOPIC_CHARACTERS_MAX)))) {
             return response.setErrorCode(KafkaErrors.INVALID_REQUEST)
                     .setErrorMessage("use shorter names, and at most " + TOPICS_MAX + " topics");
+        }
+        try {
+            for (String topic : subscribed == null ? List.<String>of() : subscribed) {
+                GroupConfigs.checkName(topic, request.groupId());
+            }
+        } catch (Refusal e) {
+            return response.setErrorCode(KafkaErrors.INVALID_REQUEST).setErrorMessage(e.message());
         }
         Name name = new Name(request.groupId(), request.memberId());
         if (request.memberEpoch() == LEAVES) {

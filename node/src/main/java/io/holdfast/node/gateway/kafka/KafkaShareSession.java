@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.kafka;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -44,6 +45,9 @@ import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 final class KafkaShareSession {
     /** Leases of a session at a time. */
     private static final int LEASES_MAX = 10_000;
+
+    /** A client can name partitions that do not exist. */
+    private static final int PARTITIONS_MAX = 100_000;
 
     /** Of a queue group that this node does not know yet. */
     private static final int LEASE_DEFAULT_MS = 30_000;
@@ -98,8 +102,17 @@ final class KafkaShareSession {
         return true;
     }
 
+    /** @throws Refusal if the session has too many partitions */
     synchronized void add(Place place) {
+        if (places.size() >= PARTITIONS_MAX && !places.contains(place)) {
+            throw Refusal.invalid("read at most " + PARTITIONS_MAX + " partitions from one node");
+        }
         places.add(place);
+    }
+
+    /** The partitions that the client reads. It names them once, and not in each request. */
+    synchronized List<Place> places() {
+        return List.copyOf(places);
     }
 
     synchronized void remove(Place place) {
@@ -223,20 +236,22 @@ final class KafkaShareSession {
     // ---- records
 
     /**
-     * Leases records of all partitions of the session, and waits for some.
+     * Leases records, and waits for some.
      *
+     * @param from partitions that this node leads
      * @param waitMs how long to wait if there are none
      */
-    CompletableFuture<Map<Place, Leased>> lease(RequestContext context, int recordsMax, int bytesMax, int waitMs) {
+    CompletableFuture<Map<Place, Leased>> lease(
+            RequestContext context, List<Place> from, int recordsMax, int bytesMax, int waitMs) {
         Map<TopicRow, List<Integer>> partitions = new HashMap<>();
+        for (Place place : from) {
+            TopicRow topic = node.state().image().topic(place.topicId());
+            if (topic != null) {
+                partitions.computeIfAbsent(topic, key -> new ArrayList<>()).add(place.partition());
+            }
+        }
         int room;
         synchronized (this) {
-            for (Place place : places) {
-                TopicRow topic = node.state().image().topic(place.topicId());
-                if (topic != null && isLedHere(topic, place.partition())) {
-                    partitions.computeIfAbsent(topic, key -> new ArrayList<>()).add(place.partition());
-                }
-            }
             room = LEASES_MAX - leases.values().stream().mapToInt(Map::size).sum();
         }
         int records = Math.min(room, Math.max(1, recordsMax));
@@ -276,13 +291,6 @@ final class KafkaShareSession {
                     all.forEach(leased::putAll);
                     return leased;
                 });
-    }
-
-    private boolean isLedHere(TopicRow topic, int partition) {
-        return partition >= 0
-                && partition < topic.getAssignmentsCount()
-                && node.state().leader(MetadataImage.group(topic, partition))
-                        == node.state().nodeId();
     }
 
     private synchronized Map<Place, Leased> leased(long topicId, List<Delivery> deliveries) {

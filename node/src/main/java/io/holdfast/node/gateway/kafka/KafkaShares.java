@@ -1,11 +1,11 @@
 package io.holdfast.node.gateway.kafka;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.GroupOffsets.Place;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.KafkaShareSession.Acknowledgement;
-import io.holdfast.node.gateway.kafka.KafkaShareSession.Leased;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -79,17 +79,14 @@ final class KafkaShares {
         }
         Map<Place, PartitionData> answers = new HashMap<>();
         List<CompletableFuture<Void>> settled = new ArrayList<>();
-        request.forgottenTopicsData()
-                .forEach(topic -> topic.partitions().forEach(one -> found.remove(place(topic.topicId(), one))));
         request.topics()
                 .forEach(topic -> topic.partitions().forEach(one -> {
                     Place place = place(topic.topicId(), one.partitionIndex());
-                    short error = error(context, topic.topicId(), one.partitionIndex());
-                    if (error != KafkaErrors.NONE) {
-                        answers.put(place, answer(place).setErrorCode(error));
-                    } else {
-                        found.add(place);
+                    if (!ids.of(place.topicId()).equals(topic.topicId())) {
+                        throw Refusal.invalid(
+                                "refresh the metadata: topic " + topic.topicId() + " belongs to another cluster");
                     }
+                    found.add(place);
                     if (!one.acknowledgementBatches().isEmpty()) {
                         PartitionData answer = answers.computeIfAbsent(place, KafkaShares::answer);
                         settled.add(found.acknowledge(
@@ -102,27 +99,50 @@ final class KafkaShares {
                                 .thenAccept(answer::setAcknowledgeErrorCode));
                     }
                 }));
+        // Last, because a client names a partition in both lists when it sends its last acknowledgements.
+        request.forgottenTopicsData()
+                .forEach(topic -> topic.partitions().forEach(one -> found.remove(place(topic.topicId(), one))));
         return GrpcFutures.all(settled)
                 .thenCompose(ok -> {
                     if (epoch == CLOSES) {
                         close();
                     }
                     return epoch == CLOSES || request.isRenewAck()
-                            ? CompletableFuture.completedFuture(Map.<Place, Leased>of())
-                            : found.lease(
-                                    context,
-                                    request.maxRecords() > 0 ? request.maxRecords() : request.batchSize(),
-                                    request.maxBytes(),
-                                    answers.isEmpty() ? request.maxWaitMs() : 0);
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : lease(context, found, request, answers);
                 })
-                .handle((leased, failure) -> {
-                    if (failure != null) {
-                        return new ShareFetchResponseData().setErrorCode(KafkaErrors.ofRead(failure));
-                    }
-                    leased.forEach((place, some) -> answers.computeIfAbsent(place, KafkaShares::answer)
-                            .setRecords(some.records())
-                            .setAcquiredRecords(acquired(some.deliveries())));
-                    return response(answers).setAcquisitionLockTimeoutMs(found.leaseMs());
+                .thenApply(ok -> response(answers).setAcquisitionLockTimeoutMs(found.leaseMs()));
+    }
+
+    /**
+     * Adds records or errors to the answers. Each partition of the session can have an error, also if the request does not name it: only
+     * then does the client look for its new leader.
+     */
+    private CompletableFuture<Void> lease(
+            RequestContext context,
+            KafkaShareSession found,
+            ShareFetchRequestData request,
+            Map<Place, PartitionData> answers) {
+        List<Place> led = new ArrayList<>();
+        for (Place place : found.places()) {
+            short error = error(context, place);
+            if (error == KafkaErrors.NONE) {
+                led.add(place);
+            } else {
+                answers.computeIfAbsent(place, KafkaShares::answer).setErrorCode(error);
+            }
+        }
+        int records = request.maxRecords() > 0 ? request.maxRecords() : request.batchSize();
+        return found.lease(context, led, records, request.maxBytes(), answers.isEmpty() ? request.maxWaitMs() : 0)
+                .thenAccept(
+                        leased -> leased.forEach((place, some) -> answers.computeIfAbsent(place, KafkaShares::answer)
+                                .setRecords(some.records())
+                                .setAcquiredRecords(acquired(some.deliveries()))))
+                .exceptionally(failure -> {
+                    short error = KafkaErrors.ofLease(failure);
+                    led.forEach(place ->
+                            answers.computeIfAbsent(place, KafkaShares::answer).setErrorCode(error));
+                    return null;
                 });
     }
 
@@ -130,8 +150,9 @@ final class KafkaShares {
         return new Place(topic.getLeastSignificantBits(), partition);
     }
 
-    private short error(RequestContext context, Uuid id, int partition) {
-        TopicRow topic = ids.find(id);
+    private short error(RequestContext context, Place place) {
+        TopicRow topic = node.state().image().topic(place.topicId());
+        int partition = place.partition();
         if (topic == null
                 || !node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.getName())) {
             return KafkaErrors.UNKNOWN_TOPIC_ID;

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.Refusal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -37,5 +38,12 @@ class KafkaApiTest {
                 assertThat(Errors.forCode(field.getShort(null)).name()).isEqualTo(field.getName());
             }
         }
+    }
+
+    /** After NOT_COORDINATOR, a client would repeat its commit until it times out. */
+    @Test
+    void shouldNotMakeMembersRepeatWhatCannotSucceed() {
+        assertThat(KafkaErrors.ofGroup(Refusal.invalid("too many groups"))).isEqualTo(KafkaErrors.INVALID_REQUEST);
+        assertThat(KafkaErrors.ofGroup(Refusal.replacedMeanwhile())).isEqualTo(KafkaErrors.NOT_COORDINATOR);
     }
 }

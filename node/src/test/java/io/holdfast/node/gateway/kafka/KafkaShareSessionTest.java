@@ -74,8 +74,8 @@ class KafkaShareSessionTest {
         addOperations();
         NodeContext node = new NodeContext(null, state, null, null, null, null, null, null, Runnable::run, null);
         KafkaShareSession session = new KafkaShareSession(node, operations, "g", "m");
-        session.add(new Place(createTopic(), 0));
-        CompletableFuture<?> leased = session.lease(RequestContext.ofNode(1), 10, 1 << 20, 1_000);
+        List<Place> from = List.of(new Place(createTopic(), 0));
+        CompletableFuture<?> leased = session.lease(RequestContext.ofNode(1), from, 10, 1 << 20, 1_000);
 
         session.close();
         ByteString token = ByteString.copyFromUtf8("lease");
