@@ -73,7 +73,7 @@ class HttpSecurityIT extends HealthyCluster {
                 RunningCluster.PATIENCE,
                 () -> ann.get(2, "/v1/topics/orders").status() == 200);
 
-        client.security().setPassword("ann", PASSWORD + "!");
+        client.security().updateUser("ann", user -> user.password(PASSWORD + "!"));
         cluster.await(
                 "the end of the session",
                 RunningCluster.PATIENCE,
@@ -102,10 +102,14 @@ class HttpSecurityIT extends HealthyCluster {
         client.security().createUser("greedy", null, List.of());
         String greedy = "Bearer "
                 + client.security().createApiKey("greedy", "for a test", null).secret();
+        client.security().updateUser("greedy", user -> user.requestsPerSecond(1_000));
         String limits = "{\"limits\":{\"connections\":1}}";
         Answer changed = http.with("Authorization", "Bearer " + root)
                 .send("PATCH", 1, "/v1/users/greedy", "application/json", limits);
         assertThat(changed.status()).as(changed.response().body()).isEqualTo(200);
+        assertThat(changed.json().at("/user/limits/requestsPerSecond").asInt())
+                .as("a limit that the body does not name")
+                .isEqualTo(1_000);
 
         HttpCaller first = HttpCaller.trusting(cluster).with("Authorization", greedy);
         HttpCaller second = HttpCaller.trusting(cluster).with("Authorization", greedy);

@@ -309,7 +309,7 @@ class KafkaSecurityIT extends HealthyCluster {
     @Test
     void shouldSlowDownWhoExceedsALimit() throws Exception {
         client.security().createUser("busy", PASSWORD, List.of("administrator"));
-        client.security().setLimits("busy", new UserLimits(0, 0, 10, 0));
+        client.security().updateUser("busy", user -> user.requestsPerSecond(10));
         try (Admin busy = Admin.create(as("busy", PASSWORD))) {
             assertThat(timeOf(
                             30,
@@ -317,7 +317,7 @@ class KafkaSecurityIT extends HealthyCluster {
                     .as("requests about groups")
                     .isGreaterThan(LEAST);
         }
-        client.security().setLimits("busy", new UserLimits(100_000, 0, 0, 0));
+        client.security().updateUser("busy", user -> user.requestsPerSecond(0).publishBytesPerSecond(100_000));
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(as("busy", PASSWORD), new StringSerializer(), new StringSerializer())) {
             String large = "x".repeat(20_000);
@@ -334,7 +334,9 @@ class KafkaSecurityIT extends HealthyCluster {
     @Test
     void shouldShowLimitsAsQuotas() throws Exception {
         client.security().createUser("limited", PASSWORD, List.of("administrator"));
-        client.security().setLimits("limited", new UserLimits(1_000_000, 2_000_000, 0, 0));
+        client.security()
+                .updateUser(
+                        "limited", user -> user.publishBytesPerSecond(1_000_000).consumeBytesPerSecond(2_000_000));
         ClientQuotaFilterComponent user = ClientQuotaFilterComponent.ofEntity(ClientQuotaEntity.USER, "limited");
         ClientQuotaEntity expected = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "limited"));
         try (Admin limited = Admin.create(as("limited", PASSWORD));
@@ -366,7 +368,12 @@ class KafkaSecurityIT extends HealthyCluster {
     void shouldChangeLimitsAsQuotas() throws Exception {
         client.security().createUser("ruler", PASSWORD, List.of("administrator"));
         client.security().createUser("slow", PASSWORD, List.of());
-        client.security().setLimits("slow", new UserLimits(0, 2_000_000, 30, 4));
+        client.security()
+                .updateUser(
+                        "slow",
+                        user -> user.consumeBytesPerSecond(2_000_000)
+                                .requestsPerSecond(30)
+                                .connections(4));
         ClientQuotaEntity slow = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "slow"));
         Op produce = new Op("producer_byte_rate", 1_000_000.0);
         try (Admin ruler = Admin.create(as("ruler", PASSWORD));

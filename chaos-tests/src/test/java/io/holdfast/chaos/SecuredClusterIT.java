@@ -173,7 +173,7 @@ class SecuredClusterIT extends HealthyCluster {
         assertEnds(
                 folder,
                 Credentials.password("robot", PASSWORD),
-                () -> client.security().setPassword("robot", PASSWORD + "!"));
+                () -> client.security().updateUser("robot", user -> user.password(PASSWORD + "!")));
         assertEnds(
                 folder,
                 Credentials.apiKey(key.secret()),

@@ -15,11 +15,14 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.User;
 import io.holdfast.client.UserLimits;
+import io.holdfast.client.UserUpdate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -37,10 +40,10 @@ class UserLimitsIT extends HealthyCluster {
         client.topics().create("large", 1, 1);
     }
 
-    private static HoldfastClient limited(String user, Action action, UserLimits limits) {
+    private static HoldfastClient limited(String user, Action action, Consumer<UserUpdate> limits) {
         client.security().createUser(user, null, List.of());
         client.security().grant(List.of(new Permission(user, action, ResourceType.TOPIC, "large")));
-        client.security().setLimits(user, limits);
+        client.security().updateUser(user, limits);
         return cluster.connect(
                 cluster.certificates(),
                 Credentials.apiKey(
@@ -60,7 +63,8 @@ class UserLimitsIT extends HealthyCluster {
 
     @Test
     void shouldSlowDownWhoPublishesTooMuch() {
-        try (HoldfastClient busy = limited("busy", Action.PUBLISH, new UserLimits(BYTES_PER_SECOND, 0, 0, 0))) {
+        try (HoldfastClient busy =
+                limited("busy", Action.PUBLISH, user -> user.publishBytesPerSecond(BYTES_PER_SECOND))) {
             assertThat(timeToSend(busy)).isGreaterThan(LEAST);
         }
     }
@@ -68,7 +72,8 @@ class UserLimitsIT extends HealthyCluster {
     @Test
     void shouldSlowDownWhoReadsTooMuch() {
         timeToSend(client);
-        try (HoldfastClient curious = limited("curious", Action.CONSUME, new UserLimits(0, BYTES_PER_SECOND, 0, 0));
+        try (HoldfastClient curious =
+                        limited("curious", Action.CONSUME, user -> user.consumeBytesPerSecond(BYTES_PER_SECOND));
                 Reader reader = curious.newReader(ReaderSettings.builder("large")
                         .bytesAheadMax(RECORD_BYTES)
                         .build())) {
@@ -84,7 +89,7 @@ class UserLimitsIT extends HealthyCluster {
 
     @Test
     void shouldSlowDownWhoAsksTooOften() {
-        try (HoldfastClient nosy = limited("nosy", Action.DESCRIBE, new UserLimits(0, 0, 10, 0))) {
+        try (HoldfastClient nosy = limited("nosy", Action.DESCRIBE, user -> user.requestsPerSecond(10))) {
             long began = System.nanoTime();
             for (int i = 0; i < 30; i++) {
                 nosy.topics().get("large");
@@ -95,7 +100,7 @@ class UserLimitsIT extends HealthyCluster {
 
     @Test
     void shouldRefuseFurtherConnections() {
-        try (HoldfastClient first = limited("double", Action.DESCRIBE, new UserLimits(0, 0, 0, 1))) {
+        try (HoldfastClient first = limited("double", Action.DESCRIBE, user -> user.connections(1))) {
             first.topics().get("large");
             try (HoldfastClient second = cluster.connect(
                     cluster.certificates(),
@@ -108,5 +113,30 @@ class UserLimitsIT extends HealthyCluster {
             }
             first.topics().get("large");
         }
+    }
+
+    @Test
+    void shouldChangeOnlyTheLimitsThatAnUpdateNames() {
+        client.security().createUser("careful", null, List.of());
+        client.security()
+                .updateUser("careful", user -> user.publishBytesPerSecond(5_000).connections(3));
+
+        User changed = client.security()
+                .updateUser("careful", user -> user.connections(0).requestsPerSecond(7));
+
+        assertThat(changed.limits()).isEqualTo(new UserLimits(5_000, 0, 7, 0));
+    }
+
+    @Test
+    void shouldChangeNothingIfTheUserHasAnotherVersion() {
+        long read = client.security().createUser("contested", null, List.of()).version();
+        User first = client.security()
+                .updateUser("contested", user -> user.connections(3).ifVersion(read));
+
+        assertThatThrownBy(() -> client.security()
+                        .updateUser("contested", user -> user.addRole("late").ifVersion(read)))
+                .isInstanceOfSatisfying(
+                        HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.VERSION_MISMATCH));
+        assertThat(client.security().users()).contains(first);
     }
 }

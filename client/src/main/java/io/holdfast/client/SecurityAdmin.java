@@ -20,6 +20,7 @@ import io.holdfast.v1.UpdateUserRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,32 +52,16 @@ public final class SecurityAdmin {
                         .getUser());
     }
 
-    /** Replaces the password of a user; null takes it away. Streams that are open stay open. */
-    public User setPassword(String name, @Nullable String password) {
-        return update(UpdateUserRequest.newBuilder()
-                .setName(name)
-                .setPassword(password == null ? "" : password)
-                .build());
-    }
-
-    /** Gives roles to a user, and takes others away. */
-    public User changeRoles(String name, List<String> added, List<String> removed) {
-        return update(UpdateUserRequest.newBuilder()
-                .setName(name)
-                .addAllAddRoles(added)
-                .addAllRemoveRoles(removed)
-                .build());
-    }
-
-    /** Limits what a user may use. */
-    public User setLimits(String name, UserLimits limits) {
-        return update(UpdateUserRequest.newBuilder()
-                .setName(name)
-                .setLimits(SecurityMessages.toProto(limits))
-                .build());
-    }
-
-    private User update(UpdateUserRequest request) {
+    /**
+     * Changes the password, roles or limits of a user, all or nothing: {@code updateUser("billing", user ->
+     * user.addRole("audit").connections(20))}.
+     *
+     * @throws HoldfastException USER_NOT_FOUND if there is no user with this name
+     */
+    public User updateUser(String name, Consumer<UserUpdate> changes) {
+        UserUpdate update = new UserUpdate(name);
+        changes.accept(update);
+        UpdateUserRequest request = update.request();
         return SecurityMessages.fromProto(
                 calls.repeat(SecurityServiceGrpc::newBlockingStub, service -> service.updateUser(request))
                         .getUser());

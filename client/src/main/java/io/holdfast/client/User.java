@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param roles users with the role {@code administrator} can do everything
  * @param hasPassword whether it can connect with a password
+ * @param version rises with each change of the user; see {@link UserUpdate#ifVersion}
  */
 public record User(
         String name,
@@ -15,7 +16,8 @@ public record User(
         boolean hasPassword,
         List<ApiKey> apiKeys,
         UserLimits limits,
-        Instant created) {
+        Instant created,
+        long version) {
     public User {
         roles = List.copyOf(roles);
         apiKeys = List.copyOf(apiKeys);

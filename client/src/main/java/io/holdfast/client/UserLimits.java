@@ -9,6 +9,4 @@ package io.holdfast.client;
  * @param connections open connections; the node refuses requests on further ones; 0 for no limit
  */
 public record UserLimits(
-        long publishBytesPerSecond, long consumeBytesPerSecond, int requestsPerSecond, int connections) {
-    public static final UserLimits NONE = new UserLimits(0, 0, 0, 0);
-}
+        long publishBytesPerSecond, long consumeBytesPerSecond, int requestsPerSecond, int connections) {}

@@ -117,7 +117,7 @@ final class KafkaUser implements Workload.Step {
     private void changePassword(Random random) {
         if (passwords < PASSWORDS_MAX && random.nextInt(PASSWORD_ONE_IN) == 0) {
             String next = password(passwords);
-            security.setPassword(NAME, next);
+            security.updateUser(NAME, changed -> changed.password(next));
             password = next;
             passwords++;
             history.fault("change-password", passwords);

@@ -2,6 +2,8 @@ package io.holdfast.cli.security;
 
 import io.holdfast.cli.TopicOptions;
 import io.holdfast.client.UserLimits;
+import io.holdfast.client.UserUpdate;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -37,16 +39,11 @@ final class LimitOptions {
     @Nullable
     Integer connections;
 
-    boolean areGiven() {
-        return publish != null || consume != null || requests != null || connections != null;
-    }
-
-    UserLimits applyTo(UserLimits before) {
-        return new UserLimits(
-                publish != null ? publish : before.publishBytesPerSecond(),
-                consume != null ? consume : before.consumeBytesPerSecond(),
-                requests != null ? requests : before.requestsPerSecond(),
-                connections != null ? connections : before.connections());
+    void addTo(UserUpdate update) {
+        Optional.ofNullable(publish).ifPresent(update::publishBytesPerSecond);
+        Optional.ofNullable(consume).ifPresent(update::consumeBytesPerSecond);
+        Optional.ofNullable(requests).ifPresent(update::requestsPerSecond);
+        Optional.ofNullable(connections).ifPresent(update::connections);
     }
 
     static String text(UserLimits limits) {

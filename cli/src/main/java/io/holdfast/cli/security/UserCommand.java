@@ -11,6 +11,7 @@ import java.io.Console;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -95,15 +96,14 @@ public final class UserCommand implements Runnable {
         }
         String password = prompt ? ask(name) : null;
         try (HoldfastClient client = connect.connect()) {
-            User user = client.security()
-                    .changeRoles(name, added == null ? List.of() : added, removed == null ? List.of() : removed);
-            if (prompt || without) {
-                user = client.security().setPassword(name, password);
-            }
-            if (limits.areGiven()) {
-                user = client.security().setLimits(name, limits.applyTo(user.limits()));
-            }
-            print(user);
+            print(client.security().updateUser(name, user -> {
+                Objects.requireNonNullElse(added, List.<String>of()).forEach(user::addRole);
+                Objects.requireNonNullElse(removed, List.<String>of()).forEach(user::removeRole);
+                if (prompt || without) {
+                    user.password(password);
+                }
+                limits.addTo(user);
+            }));
         }
         return 0;
     }

@@ -30,16 +30,8 @@ public final class SecurityMessages {
                         user.getLimits().getConsumeBytesPerSecond(),
                         user.getLimits().getRequestsPerSecond(),
                         user.getLimits().getConnections()),
-                instant(user.getCreated()));
-    }
-
-    public static io.holdfast.v1.UserLimits toProto(UserLimits limits) {
-        return io.holdfast.v1.UserLimits.newBuilder()
-                .setPublishBytesPerSecond(limits.publishBytesPerSecond())
-                .setConsumeBytesPerSecond(limits.consumeBytesPerSecond())
-                .setRequestsPerSecond(limits.requestsPerSecond())
-                .setConnections(limits.connections())
-                .build();
+                instant(user.getCreated()),
+                user.getVersion());
     }
 
     public static ApiKey fromProto(io.holdfast.v1.ApiKey key) {

@@ -14,7 +14,6 @@ import io.holdfast.node.request.UpdateMask;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.UpdateTopicRequest;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -106,10 +105,7 @@ final class TopicUpdates {
     }
 
     private static Refusal mismatch(UpdateTopicRequest request, TopicRow topic) {
-        return Refusal.of(
-                ErrorReason.ERROR_REASON_VERSION_MISMATCH,
-                "read the topic again before you change it: '" + request.getName() + "' has version "
-                        + topic.getVersion() + ", not " + request.getExpectedVersion(),
-                Map.of("version", Long.toString(topic.getVersion())));
+        return UpdateMask.versionMismatch(
+                "topic", "'" + request.getName() + "'", topic.getVersion(), request.getExpectedVersion());
     }
 }

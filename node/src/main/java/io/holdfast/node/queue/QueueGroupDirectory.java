@@ -20,7 +20,6 @@ import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.UpdateQueueGroupRequest;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -156,11 +155,11 @@ final class QueueGroupDirectory {
     }
 
     private static Refusal changed(GroupRow group, long expectedVersion) {
-        return Refusal.of(
-                ErrorReason.ERROR_REASON_VERSION_MISMATCH,
-                "read the group again before you change it: '" + group.getName() + "' of topic '" + group.getTopic()
-                        + "' has version " + group.getVersion() + ", not " + expectedVersion,
-                Map.of("version", Long.toString(group.getVersion())));
+        return UpdateMask.versionMismatch(
+                "group",
+                "'" + group.getName() + "' of topic '" + group.getTopic() + "'",
+                group.getVersion(),
+                expectedVersion);
     }
 
     CompletableFuture<GroupRow> delete(RequestContext context, String topic, String name) {

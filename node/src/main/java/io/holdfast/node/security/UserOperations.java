@@ -11,6 +11,7 @@ import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.UpdateMask;
 import io.holdfast.v1.ApiKey;
 import io.holdfast.v1.CreateApiKeyRequest;
 import io.holdfast.v1.CreateApiKeyResponse;
@@ -26,6 +27,7 @@ import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.UpdateUserRequest;
 import io.holdfast.v1.UpdateUserResponse;
 import io.holdfast.v1.User;
+import io.holdfast.v1.UserLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -97,9 +99,13 @@ public final class UserOperations {
 
     private CompletableFuture<UpdateUserResponse> updateUser(RequestContext context, UpdateUserRequest request) {
         request.getAddRolesList().forEach(role -> UserChanges.checkName("a role", role));
+        if (request.hasLimits() || request.getUpdateMask().getPathsCount() > 0) {
+            UpdateMask.check(request.getUpdateMask(), UserLimits.class);
+        }
         UserRow.Builder credentials = UserRow.newBuilder();
         setPassword(credentials, request.getPassword());
         return changes.change(context, request.getName(), before -> {
+                    checkVersion(before, request.getExpectedVersion());
                     Set<String> roles = new LinkedHashSet<>(before.getRolesList());
                     roles.addAll(request.getAddRolesList());
                     request.getRemoveRolesList().forEach(roles::remove);
@@ -107,8 +113,8 @@ public final class UserOperations {
                     if (request.hasPassword()) {
                         after.clearCredentials().addAllCredentials(credentials.getCredentialsList());
                     }
-                    if (request.hasLimits()) {
-                        after.setLimits(request.getLimits());
+                    if (request.getUpdateMask().getPathsCount() > 0) {
+                        UpdateMask.apply(request.getUpdateMask(), request.getLimits(), after.getLimitsBuilder());
                     }
                     return after.build();
                 })
@@ -116,6 +122,12 @@ public final class UserOperations {
                         .setHeader(node.headers().header())
                         .setUser(toApi(user))
                         .build());
+    }
+
+    private static void checkVersion(UserRow user, long expected) {
+        if (expected != 0 && expected != user.getVersion()) {
+            throw UpdateMask.versionMismatch("user", "'" + user.getName() + "'", user.getVersion(), expected);
+        }
     }
 
     private CompletableFuture<DeleteUserResponse> deleteUser(RequestContext context, DeleteUserRequest request) {
@@ -193,6 +205,7 @@ public final class UserOperations {
                         .toList())
                 .setCreated(Timestamps.fromMillis(user.getCreatedMs()))
                 .setLimits(user.getLimits())
+                .setVersion(user.getVersion())
                 .build();
     }
 

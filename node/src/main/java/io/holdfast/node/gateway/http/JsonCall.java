@@ -58,8 +58,8 @@ final class JsonCall<Q, R> {
                 request.set(field, values);
             }
         });
-        if (route.method().equals(HttpMethod.PATCH) && !route.body().equals("*")) {
-            request.maskFields(route.body());
+        if (route.method().equals(HttpMethod.PATCH)) {
+            request.maskFields();
         }
         return run(context, request.build(prototype)).thenApply(response -> {
             if (isPlain) {

@@ -34,6 +34,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /**
  * Builds the request of a call from the parts of an HTTP request. The JSON is that of Protobuf, with these additions: names of enum values
@@ -114,14 +115,19 @@ final class RequestJson {
         return Ascii.truncate(CharMatcher.whitespace().collapseFrom(message, ' '), MESSAGE_CHARACTERS_MAX, "...");
     }
 
-    /** Names the fields of a change that a body contains, unless the request does so itself. */
-    void maskFields(String body) {
-        if (type.findFieldByName("update_mask") != null && !root.has("updateMask")) {
-            StringBuilder names = new StringBuilder();
-            root.path(type.findFieldByName(body).getJsonName())
-                    .fieldNames()
-                    .forEachRemaining(
-                            name -> names.append(names.isEmpty() ? "" : ",").append(name));
+    /**
+     * Names the settings that a change contains, unless the request does so itself. The settings are the only message of the request besides
+     * its mask.
+     */
+    void maskFields() {
+        FieldDescriptor mask = type.findFieldByName("update_mask");
+        if (mask != null && !root.has("updateMask")) {
+            StringJoiner names = new StringJoiner(",");
+            for (FieldDescriptor field : type.getFields()) {
+                if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.equals(mask)) {
+                    root.path(field.getJsonName()).fieldNames().forEachRemaining(names::add);
+                }
+            }
             root.put("updateMask", names.toString());
         }
     }

@@ -199,7 +199,7 @@ class JsonTest {
                 UpdateTopicRequest.getDescriptor(),
                 "config",
                 "{\"retain_for\":\"60s\",\"retainBytes\":null}".getBytes(UTF_8));
-        request.maskFields("config");
+        request.maskFields();
         UpdateTopicRequest update = request.build(UpdateTopicRequest.getDefaultInstance());
         assertThat(update.getUpdateMask().getPathsList()).containsExactly("retain_for", "retain_bytes");
         assertThat(update.getConfig().getRetainFor().getSeconds()).isEqualTo(60);
