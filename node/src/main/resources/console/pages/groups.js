@@ -1,4 +1,4 @@
-import { get, list } from '../lib/api.js';
+import { list } from '../lib/api.js';
 import { command } from '../lib/command.js';
 import { count, duration, seconds } from '../lib/format.js';
 import { html } from '../lib/html.js';
@@ -15,8 +15,8 @@ export default function open(page) {
     groups = await list('/v1/consumerGroups', 'groups', {}, signal);
   });
   page.every(10, async (signal) => {
-    const answer = await get('/v1/backlogs', {}, signal);
-    backlogs = byGroup(answer.backlogs.filter((one) => one.kind === 'CONSUMER'));
+    const all = await list('/v1/backlogs', 'backlogs', {}, signal);
+    backlogs = byGroup(all.filter((one) => one.kind === 'CONSUMER'));
   });
 
   const behind = (group) => backlogs.get(group.name) ?? { records: 0, seconds: 0 };

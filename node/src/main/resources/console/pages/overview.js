@@ -23,7 +23,7 @@ export default function open(page) {
     [cluster] = await Promise.all([get('/v1/cluster', {}, signal), history.load(signal)]);
   });
   page.every(10, async (signal) => {
-    ({ backlogs } = await get('/v1/backlogs', {}, signal));
+    backlogs = await list('/v1/backlogs', 'backlogs', {}, signal);
   });
   // These can be long in a large cluster.
   page.every(30, async (signal) => {

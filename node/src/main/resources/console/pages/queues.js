@@ -1,4 +1,4 @@
-import { get, list } from '../lib/api.js';
+import { list } from '../lib/api.js';
 import { command } from '../lib/command.js';
 import { count, duration, seconds, words } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
@@ -15,8 +15,8 @@ export default function open(page) {
     groups = await list('/v1/queueGroups', 'groups', {}, signal);
   });
   page.every(10, async (signal) => {
-    const answer = await get('/v1/backlogs', {}, signal);
-    backlogs = new Map(answer.backlogs.filter((one) => one.kind === 'QUEUE').map((one) => [`${one.topic}/${one.group}`, one]));
+    const all = await list('/v1/backlogs', 'backlogs', {}, signal);
+    backlogs = new Map(all.filter((one) => one.kind === 'QUEUE').map((one) => [`${one.topic}/${one.group}`, one]));
   });
 
   const backlog = (group) => backlogs.get(`${group.topic}/${group.name}`);

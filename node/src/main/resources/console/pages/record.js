@@ -20,7 +20,7 @@ export default function open(page) {
     const groups = await list(path`/v1/topics/${topic}/queueGroups`, 'groups', {}, signal);
     answers = await Promise.all(groups.map(async (group) =>
       ({ group: group.name, ...await get(`${where}/${encodeURIComponent(offset)}:explain`, { group: group.name }, signal) })));
-    const { backlogs } = await get('/v1/backlogs', { topic }, signal);
+    const backlogs = await list('/v1/backlogs', 'backlogs', { topic }, signal);
     const readers = backlogs.filter((one) => one.kind === 'CONSUMER');
     positions = await Promise.all(readers.map(async ({ group }) => {
       const { partitions } = await get(path`/v1/consumerGroups/${group}`, {}, signal);

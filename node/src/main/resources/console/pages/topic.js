@@ -1,5 +1,5 @@
 import { allowed } from '../lib/access.js';
-import { call, get, path, post } from '../lib/api.js';
+import { call, get, list, path, post } from '../lib/api.js';
 import { holdfast } from '../lib/command.js';
 import { ask } from '../lib/dialog.js';
 import { bytes, count, counted, duration, minus, perSecond, seconds, time } from '../lib/format.js';
@@ -21,8 +21,8 @@ export default function open(page) {
 
   const reload = page.every(10, async (signal) => {
     ({ topic } = await get(path`/v1/topics/${name}`, {}, signal));
-    const [{ routes }, { backlogs }] = await Promise.all([
-      get('/v1/routes', { topics: name }, signal), get('/v1/backlogs', { topic: name }, signal)]);
+    const [{ routes }, backlogs] = await Promise.all([
+      get('/v1/routes', { topics: name }, signal), list('/v1/backlogs', 'backlogs', { topic: name }, signal)]);
     leaders = new Map(routes.map((one) => [one.partition.partition, one.leaderNode]));
     groups = backlogs;
   });

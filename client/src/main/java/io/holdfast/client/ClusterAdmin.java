@@ -8,6 +8,7 @@ import io.holdfast.v1.DescribeClusterRequest;
 import io.holdfast.v1.GetMetricHistoryRequest;
 import io.holdfast.v1.GetScrubStatusRequest;
 import io.holdfast.v1.ListBacklogsRequest;
+import io.holdfast.v1.ListBacklogsResponse;
 import io.holdfast.v1.ListEventsRequest;
 import io.holdfast.v1.MetricServiceGrpc;
 import io.holdfast.v1.RaiseFeatureLevelRequest;
@@ -15,6 +16,7 @@ import io.holdfast.v1.ScrubServiceGrpc;
 import io.holdfast.v1.SetNodeStateRequest;
 import io.holdfast.v1.StartScrubRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Describes and manages the nodes of the cluster. Methods block and throw {@link HoldfastException}. Thread-safe. */
@@ -122,15 +124,24 @@ public final class ClusterAdmin {
     }
 
     /**
-     * How much work groups have left. Of a node that leads partitions of more than 1,000 groups, only those with the most.
+     * How much work groups have left.
      *
      * @param topic only the groups of this topic; empty: of all topics
      */
     public GroupBacklogs backlogs(String topic) {
-        ListBacklogsRequest request =
-                ListBacklogsRequest.newBuilder().setTopic(topic).build();
-        return MetricMessages.backlogs(
-                calls.repeat(MetricServiceGrpc::newBlockingStub, service -> service.listBacklogs(request)));
+        List<ListBacklogsResponse> pages = new ArrayList<>();
+        String token = "";
+        do {
+            ListBacklogsRequest request = ListBacklogsRequest.newBuilder()
+                    .setTopic(topic)
+                    .setPageToken(token)
+                    .build();
+            ListBacklogsResponse page =
+                    calls.repeat(MetricServiceGrpc::newBlockingStub, service -> service.listBacklogs(request));
+            pages.add(page);
+            token = page.getNextPageToken();
+        } while (!token.isEmpty());
+        return MetricMessages.backlogs(pages);
     }
 
     /**

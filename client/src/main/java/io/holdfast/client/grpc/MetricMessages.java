@@ -26,10 +26,17 @@ public final class MetricMessages {
                 node.getError().getMessage());
     }
 
-    public static GroupBacklogs backlogs(ListBacklogsResponse response) {
+    public static GroupBacklogs backlogs(List<ListBacklogsResponse> pages) {
         return new GroupBacklogs(
-                response.getBacklogsList().stream().map(MetricMessages::backlog).toList(),
-                response.getMissingNodesList());
+                pages.stream()
+                        .flatMap(page -> page.getBacklogsList().stream())
+                        .map(MetricMessages::backlog)
+                        .toList(),
+                pages.stream()
+                        .flatMap(page -> page.getMissingNodesList().stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     private static GroupBacklogs.Backlog backlog(GroupBacklog backlog) {

@@ -1,7 +1,6 @@
 package io.holdfast.node.monitor;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.protobuf.util.Durations;
 import io.grpc.Channel;
 import io.holdfast.node.queue.GroupFigures;
 import io.holdfast.node.request.ApiService;
@@ -12,18 +11,16 @@ import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.GetMetricHistoryRequest;
 import io.holdfast.v1.GetMetricHistoryResponse;
-import io.holdfast.v1.GroupBacklog;
 import io.holdfast.v1.ListBacklogsRequest;
 import io.holdfast.v1.ListBacklogsResponse;
 import io.holdfast.v1.MetricServiceGrpc;
 import io.holdfast.v1.NodeMetricHistory;
 import io.holdfast.v1.ResourceType;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -76,14 +73,12 @@ public final class MonitorServices implements AutoCloseable {
     }
 
     private CompletableFuture<ListBacklogsResponse> listBacklogs(RequestContext context, ListBacklogsRequest request) {
+        BiPredicate<String, String> isWanted =
+                (topic, group) -> (request.getTopic().isEmpty() || topic.equals(request.getTopic()))
+                        && node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group);
         return ofEachNode(
                         context,
-                        () -> ListBacklogsResponse.newBuilder()
-                                .addAllBacklogs(groups.backlogs((topic, group) -> (request.getTopic()
-                                                        .isEmpty()
-                                                || topic.equals(request.getTopic()))
-                                        && node.access()
-                                                .maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group)))
+                        () -> BacklogPages.of(groups.backlogs(isWanted), request)
                                 .build(),
                         other -> MetricServiceGrpc.newFutureStub(other)
                                 .withDeadlineAfter(NODE_MS_MAX, TimeUnit.MILLISECONDS)
@@ -91,42 +86,9 @@ public final class MonitorServices implements AutoCloseable {
                         failure -> ListBacklogsResponse.newBuilder()
                                 .addMissingNodes(0)
                                 .build())
-                .thenApply(this::merged);
-    }
-
-    private ListBacklogsResponse merged(Map<Integer, ListBacklogsResponse> answers) {
-        ListBacklogsResponse.Builder response =
-                ListBacklogsResponse.newBuilder().setHeader(node.headers().header());
-        Map<GroupBacklog, GroupBacklog> all = new HashMap<>();
-        answers.forEach((id, answer) -> {
-            if (answer.getMissingNodesCount() > 0) {
-                response.addMissingNodes(id);
-            }
-            answer.getBacklogsList().forEach(one -> all.merge(name(one), one, MonitorServices::sum));
-        });
-        all.values().stream()
-                .sorted(Comparator.comparing(GroupBacklog::getTopic)
-                        .thenComparing(GroupBacklog::getGroup)
-                        .thenComparing(GroupBacklog::getKind))
-                .forEach(response::addBacklogs);
-        return response.build();
-    }
-
-    private static GroupBacklog name(GroupBacklog backlog) {
-        return GroupBacklog.newBuilder()
-                .setKind(backlog.getKind())
-                .setTopic(backlog.getTopic())
-                .setGroup(backlog.getGroup())
-                .build();
-    }
-
-    private static GroupBacklog sum(GroupBacklog one, GroupBacklog other) {
-        GroupBacklog.Builder sum = one.toBuilder()
-                .setRecords(one.getRecords() + other.getRecords())
-                .setDeadLetters(one.getDeadLetters() + other.getDeadLetters());
-        boolean isOlder = other.hasOldestAge()
-                && (!one.hasOldestAge() || Durations.compare(other.getOldestAge(), one.getOldestAge()) > 0);
-        return isOlder ? sum.setOldestAge(other.getOldestAge()).build() : sum.build();
+                .thenApply(answers -> BacklogPages.merged(answers, request)
+                        .setHeader(node.headers().header())
+                        .build());
     }
 
     /**

@@ -185,9 +185,9 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
     // ---- the figures
 
     /**
-     * The groups with the most remaining work in the partitions that this node leads.
+     * The remaining work of groups in the partitions that this node leads.
      *
-     * @param isWanted gets the names of a topic and a group. Other groups do not count for the limit
+     * @param isWanted gets the names of a topic and a group
      */
     public List<GroupBacklog> backlogs(BiPredicate<String, String> isWanted) {
         Map<Name, Backlog> groups = new HashMap<>();
@@ -200,8 +200,6 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         groups.keySet().removeIf(name -> !isWanted.test(name.topic, name.group));
         long nowMs = System.currentTimeMillis();
         return groups.entrySet().stream()
-                .sorted(Comparator.comparingLong(one -> -one.getValue().records - one.getValue().dead))
-                .limit(GROUPS_MAX)
                 .map(one -> toApi(one.getKey(), one.getValue(), nowMs))
                 .toList();
     }
@@ -222,7 +220,10 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
 
     @Override
     public MetricSnapshots collect() {
-        List<GroupBacklog> groups = backlogs((topic, group) -> true);
+        List<GroupBacklog> groups = backlogs((topic, group) -> true).stream()
+                .sorted(Comparator.comparingLong(one -> -one.getRecords() - one.getDeadLetters()))
+                .limit(GROUPS_MAX)
+                .toList();
         return MetricSnapshots.of(
                 gauge(
                         "holdfast_group_lag_records",
