@@ -76,7 +76,7 @@ function replica({ node, role, end, damage }, state) {
   const behind = minus(state.end, end);
   const [tone, text] = damage ? ['bad', damage] : {
     LEADER: ['good', 'leads'],
-    HIBERNATED: ['', 'rests, because nothing is written'],
+    HIBERNATED: ['', 'hibernated, because nothing is written'],
     JOINING: ['warn', 'is being copied'],
   }[role] ?? ['', behind > 0 ? `follows, ${counted(behind, 'record')} behind` : 'follows'];
   return html`<span class="badge ${tone}" title="Node ${node} ${text}">${node}</span> `;

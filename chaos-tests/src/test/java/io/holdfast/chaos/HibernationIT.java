@@ -43,13 +43,13 @@ class HibernationIT extends FreshTopic {
     }
 
     @Test
-    void shouldRestWhenIdleAndServeReadsAtRestAndWakeForWrites() throws Exception {
+    void shouldHibernateWhenIdleAndActivateOnlyForWrites() throws Exception {
         client.topics().create(TOPIC, PARTITIONS, 3);
-        awaitRest(); // new partitions are hibernated
+        awaitHibernation(); // new partitions are hibernated
         try (Producer producer = client.newProducer()) {
             for (int round = 1; round <= 3; round++) {
                 send(producer, 100);
-                awaitRest();
+                awaitHibernation();
 
                 for (int node = 1; node <= 3; node++) {
                     assertThat(readAll(node))
@@ -57,8 +57,8 @@ class HibernationIT extends FreshTopic {
                             .isEqualTo(100 * round);
                 }
                 assertThat(cluster.replicas(client, 1, TOPIC).values())
-                        .as("reading woke the partitions")
-                        .allMatch(HibernationIT::rests);
+                        .as("reading activated the partitions")
+                        .allMatch(HibernationIT::isHibernated);
             }
         }
     }
@@ -73,27 +73,27 @@ class HibernationIT extends FreshTopic {
                 send(producer, 1);
                 Thread.sleep(1_500); // five times as long as an idle partition stays active
                 boolean isActive =
-                        cluster.replicas(client, 1, TOPIC).values().stream().noneMatch(HibernationIT::rests);
+                        cluster.replicas(client, 1, TOPIC).values().stream().noneMatch(HibernationIT::isHibernated);
                 gapsInARow = isActive ? gapsInARow + 1 : 0;
             }
         }
-        awaitRest(1);
+        awaitHibernation(1);
     }
 
     /** Needs a machine that has nothing else to do. */
     @Test
     @Tag("slow")
-    void shouldWakeWithinTwoSeconds() throws Exception {
+    void shouldActivateWithinTwoSeconds() throws Exception {
         client.topics().create(TOPIC, PARTITIONS, 3);
         try (Producer producer = client.newProducer()) {
             send(producer, 100);
-            awaitRest();
+            awaitHibernation();
             long before = System.nanoTime();
             producer.send(ProducerRecord.of(TOPIC, "late".getBytes(UTF_8), "riser".getBytes(UTF_8)))
                     .join();
-            double wakeMs = (System.nanoTime() - before) / 1e6;
-            System.out.printf(Locale.ROOT, "the write that woke a partition took %.0f ms%n", wakeMs);
-            assertThat(wakeMs).isLessThan(2_000);
+            double activationMs = (System.nanoTime() - before) / 1e6;
+            System.out.printf(Locale.ROOT, "the write that activated a partition took %.0f ms%n", activationMs);
+            assertThat(activationMs).isLessThan(2_000);
         }
     }
 
@@ -103,7 +103,7 @@ class HibernationIT extends FreshTopic {
         try (Producer producer = client.newProducer()) {
             send(producer, 100);
             for (int round = 1; round <= 2; round++) {
-                awaitRest();
+                awaitHibernation();
                 cluster.node(round).kill(); // hibernated, with all records
                 send(producer, 100);
 
@@ -117,17 +117,17 @@ class HibernationIT extends FreshTopic {
         for (int node = 1; node <= 3; node++) {
             cluster.awaitCaughtUp(client, node, TOPIC, ends, PATIENCE);
         }
-        awaitRest();
+        awaitHibernation();
     }
 
     @Test
-    void shouldTakeBackANodeThatLostItsDiskWhileAllWasAtRest() throws Exception {
+    void shouldTakeBackANodeThatLostItsDiskDuringHibernation() throws Exception {
         client.topics().create(TOPIC, PARTITIONS, 3);
         try (Producer producer = client.newProducer()) {
             send(producer, 200);
         }
         List<Long> ends = ends();
-        awaitRest();
+        awaitHibernation();
         int wiped = cluster.leaderOf(client, TOPIC, 0);
         cluster.node(wiped).kill();
         LocalCluster.deleteTree(cluster.node(wiped).dataDirectory());
@@ -135,16 +135,16 @@ class HibernationIT extends FreshTopic {
         cluster.restart(wiped);
 
         cluster.awaitCaughtUp(client, wiped, TOPIC, ends, PATIENCE);
-        awaitRest();
+        awaitHibernation();
         assertThat(readAll(1)).isEqualTo(200);
     }
 
     @Test
-    void shouldWakeWithoutTheOneThatShouldLeadIfItCannot() throws Exception {
+    void shouldActivateWithoutTheOneThatShouldLeadIfItCannot() throws Exception {
         client.topics().create(TOPIC, PARTITIONS, 3);
         try (Producer producer = client.newProducer()) {
             send(producer, 100);
-            awaitRest();
+            awaitHibernation();
             int first = cluster.leaderOf(client, TOPIC, 0);
             cluster.node(first).kill();
             try (var groups = Files.list(cluster.node(first).dataDirectory().resolve("raft"))) {
@@ -179,7 +179,7 @@ class HibernationIT extends FreshTopic {
                         "one to be closed, which makes room enough",
                         PATIENCE,
                         () -> full.replicas(its, 1, TOPIC).values().stream()
-                                        .filter(HibernationIT::rests)
+                                        .filter(HibernationIT::isHibernated)
                                         .count()
                                 > 0);
                 full.startAll();
@@ -196,7 +196,7 @@ class HibernationIT extends FreshTopic {
     /** What waits its turn on a node is sent once: else a node with much to do is soon busy with nothing but repetitions. */
     @Tag("slow")
     @Test
-    void shouldSendOnceWhatWaitsForItsPartitionToWake() throws Exception {
+    void shouldSendOnceWhatWaitsForItsPartitionToActivate() throws Exception {
         int many = 200;
         try (TestCluster asleep = TestCluster.start(3, List.of());
                 HoldfastClient its = asleep.connect()) {
@@ -219,7 +219,7 @@ class HibernationIT extends FreshTopic {
 
     @Tag("slow")
     @Test
-    void shouldLoseNothingWhenNodesDieWhilePartitionsFallAsleepAndWake() throws Exception {
+    void shouldLoseNothingWhenNodesDieWhilePartitionsHibernateAndActivate() throws Exception {
         System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         Random random = new Random(SEED);
         client.topics().create(TOPIC, PARTITIONS, 3);
@@ -248,7 +248,7 @@ class HibernationIT extends FreshTopic {
 
     /** No other node wakes the partitions that the dead one led. */
     @Test
-    void shouldWakeForScheduledRecordsAfterTheLeaderHasDied() throws Exception {
+    void shouldActivateForScheduledRecordsAfterTheLeaderHasDied() throws Exception {
         Instant due = Race.win(Duration.ofSeconds(12), time -> {
             startAll(); // a slow run may have killed a leader before
             deleteTopic();
@@ -265,7 +265,7 @@ class HibernationIT extends FreshTopic {
                     "the replicas on node 1 to hibernate",
                     PATIENCE,
                     () -> cluster.replicas(client, 1, TOPIC).values().stream()
-                                    .filter(HibernationIT::rests)
+                                    .filter(HibernationIT::isHibernated)
                                     .count()
                             == 3);
             assertThat(client.schedules().list(TOPIC, "", 10).totalRecords()).isEqualTo(3);
@@ -285,7 +285,7 @@ class HibernationIT extends FreshTopic {
         for (ReceivedRecord record : records) {
             long late = record.appendTimeMs() - due.toEpochMilli();
             System.out.println(
-                    "partition " + record.partition() + " was woken and had its record " + late + " ms late");
+                    "partition " + record.partition() + " was activated and had its record " + late + " ms late");
             assertThat(late).isNotNegative();
         }
     }
@@ -318,20 +318,20 @@ class HibernationIT extends FreshTopic {
         return client.topics().offsets(TOPIC, Position.latest());
     }
 
-    private static boolean rests(ReplicaDescription replica) {
+    private static boolean isHibernated(ReplicaDescription replica) {
         return replica.role() == ReplicaRole.HIBERNATED;
     }
 
-    private static void awaitRest() {
-        awaitRest(PARTITIONS);
+    private static void awaitHibernation() {
+        awaitHibernation(PARTITIONS);
     }
 
-    private static void awaitRest(int partitions) {
+    private static void awaitHibernation(int partitions) {
         TestCluster.await("all replicas to rest", PATIENCE, () -> {
             for (int node = 1; node <= 3; node++) {
                 Collection<ReplicaDescription> replicas =
                         cluster.replicas(client, node, TOPIC).values();
-                if (replicas.size() != partitions || !replicas.stream().allMatch(HibernationIT::rests)) {
+                if (replicas.size() != partitions || !replicas.stream().allMatch(HibernationIT::isHibernated)) {
                     return false;
                 }
             }

@@ -56,7 +56,16 @@ final class ClusterCommand implements Runnable {
                     + ", feature level " + cluster.featureLevel());
             boolean healthy = cluster.metadataLeader() != 0;
             Table nodes = new Table(
-                    "NODE", "ADDRESS", "RACK", "VERSION", "STATE", "LEADS", "FOLLOWS", "RESTING", "JOINING", "DAMAGED",
+                    "NODE",
+                    "ADDRESS",
+                    "RACK",
+                    "VERSION",
+                    "STATE",
+                    "LEADS",
+                    "FOLLOWS",
+                    "HIBERNATED",
+                    "JOINING",
+                    "DAMAGED",
                     "BYTES");
             Table all = new Table(
                     "NODE", "PARTITION", "ROLE", "TERM", "START", "END", "APPLIED", "COMMITTED", "BYTES", "DAMAGE");

@@ -35,7 +35,7 @@ final class RecordAccumulator {
     private final BatchMemory batchMemory;
     private final Map<PartitionKey, PartitionBuffer> buffers = new HashMap<>();
     /** The buffer that got the last record. */
-    private @Nullable PartitionBuffer lastLane;
+    private @Nullable PartitionBuffer lastBuffer;
 
     /** Batches whose callbacks have not all run yet. Batches are added with the lock held. */
     private final Set<PendingBatch> unsettled = ConcurrentHashMap.newKeySet();
@@ -92,7 +92,7 @@ final class RecordAccumulator {
     }
 
     private PartitionBuffer buffer(String topic, int partition) {
-        PartitionBuffer buffer = lastLane;
+        PartitionBuffer buffer = lastBuffer;
         if (buffer == null
                 || buffer.key().partition() != partition
                 || buffer.key().topicId() != placement.ranges(topic).topicId()
@@ -100,7 +100,7 @@ final class RecordAccumulator {
             buffer = buffers.computeIfAbsent(
                     new PartitionKey(topic, placement.ranges(topic).topicId(), partition),
                     key -> new PartitionBuffer(key, identity.epoch(), placement.ranges(topic)));
-            lastLane = buffer;
+            lastBuffer = buffer;
         }
         if (buffer.isEmpty()) {
             buffer.placeAsOf(placement.ranges(topic));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.FreePort;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.GroupId;
@@ -11,7 +12,6 @@ import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import java.io.DataInputStream;
@@ -81,7 +81,7 @@ class ForgottenVoteTest extends OnFaultyDisk {
                     Path.of(args[1]).resolve("raft"),
                     new RaftSettings(patience, patience.multipliedBy(2), 1 << 20, 1_000_000, 1 << 20, 1_000_000));
             host.start();
-            ReplicatedGroup handle = host.closed(GROUP, Rest.unborn(peers));
+            ReplicatedGroup handle = host.closed(GROUP, ClosedState.neverOpened(peers));
             handle.open(peers, new Stateless());
             if (stands) {
                 haltWhenAskedToVote(second, peers, termOfVote);

@@ -75,7 +75,7 @@ public final class BackupCommand implements Runnable {
     }
 
     private static void list(BackupFolder folder) throws IOException {
-        Table table = new Table("TIME", "TOPICS", "RECORDS", "SCHEDULED", "QUEUE GROUPS", "STREAM GROUPS");
+        Table table = new Table("TIME", "TOPICS", "RECORDS", "SCHEDULED", "QUEUE GROUPS", "CONSUMER GROUPS");
         for (Snapshot one : folder.list()) {
             table.row(
                     one.time(),

@@ -23,7 +23,7 @@ public interface Replica {
     boolean isSettled();
 
     /** Activates the partition if it is hibernated. Completes when a leader is known. */
-    CompletableFuture<Void> awake();
+    CompletableFuture<Void> activate();
 
     /** Once this completes, a read from this replica sees every write, on any node, that was acknowledged before the call. */
     CompletableFuture<Void> barrier();
@@ -56,7 +56,7 @@ public interface Replica {
      */
     <T extends ReplicatedTable> long number(TableType<T> type, ToLongFunction<T> question);
 
-    /** Writes commands together with other components and with appends. The replica must be open; see {@link #awake}. */
+    /** Writes commands together with other components and with appends. The replica must be open; see {@link #activate}. */
     EntryProposer entries();
 
     /** Proposes a command. Fails if this replica does not lead. Completes with the reply of the table on this replica. */

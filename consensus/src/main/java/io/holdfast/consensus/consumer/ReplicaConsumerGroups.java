@@ -20,7 +20,7 @@ public final class ReplicaConsumerGroups extends ReplicaLeadership implements Re
         coordinator = new ConsumerGroupCoordinator(this, resources);
     }
 
-    /** The coordinator. The replica must be open; see {@link Replica#awake}. */
+    /** The coordinator. The replica must be open; see {@link Replica#activate}. */
     public ConsumerGroupCoordinator coordinator() {
         return coordinator;
     }

@@ -3,6 +3,7 @@ package io.holdfast.consensus.engine;
 import io.holdfast.consensus.engine.GroupView.FollowerView;
 import io.holdfast.consensus.engine.member.Member;
 import io.holdfast.consensus.engine.member.Members;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.GroupFailure;
@@ -12,7 +13,6 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class SharedGroup implements ReplicatedGroup {
 
     private final SharedHost host;
     private final GroupId group;
-    private volatile Rest rest;
+    private volatile ClosedState closedState;
     /** Null while closed. */
     private volatile @Nullable Opened opened;
 
@@ -40,10 +40,10 @@ final class SharedGroup implements ReplicatedGroup {
 
     private record Opened(OpenGroup replica, GroupMachine machine) {}
 
-    SharedGroup(SharedHost host, GroupId group, Rest rest) {
+    SharedGroup(SharedHost host, GroupId group, ClosedState closedState) {
         this.host = host;
         this.group = group;
-        this.rest = rest;
+        this.closedState = closedState;
     }
 
     @Override
@@ -75,18 +75,18 @@ final class SharedGroup implements ReplicatedGroup {
     }
 
     @Override
-    public Rest close() throws IOException {
+    public ClosedState close() throws IOException {
         Opened open = opened;
         if (open != null) {
             CompletableFuture<Void> idle = host.loop().call(() -> host.loop().remove(open.replica));
             idle.join();
             GroupView last = open.replica.view();
-            rest = new Rest(last.term(), last.end(), peers(last.members()));
+            closedState = new ClosedState(last.term(), last.end(), peers(last.members()));
             opened = null;
             view = null;
             open.machine.close();
         }
-        return rest;
+        return closedState;
     }
 
     @Override
@@ -101,8 +101,8 @@ final class SharedGroup implements ReplicatedGroup {
     }
 
     @Override
-    public Rest rest() {
-        return rest;
+    public ClosedState closedState() {
+        return closedState;
     }
 
     @Override
@@ -144,7 +144,7 @@ final class SharedGroup implements ReplicatedGroup {
     @Override
     public long term() {
         GroupView now = view;
-        return now == null ? rest.term() : now.term();
+        return now == null ? closedState.term() : now.term();
     }
 
     @Override
@@ -191,19 +191,21 @@ final class SharedGroup implements ReplicatedGroup {
     @Override
     public long appliedIndex() {
         Opened open = opened;
-        return open == null ? rest.end().index() : open.machine.lastApplied().index();
+        return open == null
+                ? closedState.end().index()
+                : open.machine.lastApplied().index();
     }
 
     @Override
     public long committedIndex() {
         GroupView now = view;
-        return now == null ? rest.end().index() : now.commit();
+        return now == null ? closedState.end().index() : now.commit();
     }
 
     @Override
     public EntryId logEnd() {
         GroupView now = view;
-        return now == null ? rest.end() : now.end();
+        return now == null ? closedState.end() : now.end();
     }
 
     @Override
@@ -259,7 +261,7 @@ final class SharedGroup implements ReplicatedGroup {
     @Override
     public List<Peer> members() {
         GroupView now = view;
-        return now == null ? rest.members() : peers(now.members());
+        return now == null ? closedState.members() : peers(now.members());
     }
 
     @Override
@@ -273,7 +275,7 @@ final class SharedGroup implements ReplicatedGroup {
         GroupView now = view;
         String self = host.self().name();
         return now == null
-                ? Peer.names(rest.members()).contains(self)
+                ? Peer.names(closedState.members()).contains(self)
                 : now.isSettled() && now.members().voters().contains(self);
     }
 

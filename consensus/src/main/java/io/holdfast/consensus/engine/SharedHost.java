@@ -2,13 +2,13 @@ package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.storage.journal.Journal;
 import io.holdfast.storage.journal.JournalSettings;
@@ -95,8 +95,8 @@ public final class SharedHost implements GroupHost, Closeable {
     }
 
     @Override
-    public ReplicatedGroup closed(GroupId group, Rest rest) {
-        return new SharedGroup(this, group, rest);
+    public ReplicatedGroup closed(GroupId group, ClosedState closedState) {
+        return new SharedGroup(this, group, closedState);
     }
 
     // ---- for the groups

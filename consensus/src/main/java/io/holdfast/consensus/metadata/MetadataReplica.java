@@ -3,6 +3,7 @@ package io.holdfast.consensus.metadata;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.CheckpointSource;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
@@ -10,7 +11,6 @@ import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.FollowMetadataRequest;
 import io.holdfast.internal.v1.FollowMetadataResponse;
@@ -86,7 +86,7 @@ public final class MetadataReplica {
             throws IOException {
         MetadataReplica replica = new MetadataReplica(
                 self,
-                groups.closed(GroupId.METADATA, Rest.unborn(members)),
+                groups.closed(GroupId.METADATA, ClosedState.neverOpened(members)),
                 members,
                 new FollowedMetadata(tables, System::nanoTime, onChange),
                 requests,

@@ -53,7 +53,7 @@ public final class LogCommands {
     }
 
     private CompletableFuture<PartitionReply> propose(UnaryOperator<PartitionCommand.Builder> entry) {
-        return replica.awake().thenCompose(ok -> replica.writes().propose(entry));
+        return replica.activate().thenCompose(ok -> replica.writes().propose(entry));
     }
 
     /**
@@ -65,7 +65,7 @@ public final class LogCommands {
      */
     public CompletableFuture<Long> restore(
             @Nullable Long skipFrom, long firstOffset, long appendMs, List<ByteBuffer> batches) {
-        return replica.awake()
+        return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(
                                 replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches)))

@@ -5,13 +5,13 @@ import io.holdfast.consensus.proposal.ByteBudget;
 import io.holdfast.consensus.proposal.EntryEncoder;
 import io.holdfast.consensus.proposal.EntryPacing;
 import io.holdfast.consensus.raft.CheckpointSource;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.LogIdentity;
@@ -101,24 +101,25 @@ public final class PartitionHost {
     }
 
     /** Creates a hibernated replica from its last checkpoint. */
-    public PartitionReplica hibernated(GroupId group, Rest rest, PartitionReplica.Activator activator)
+    public PartitionReplica hibernated(GroupId group, ClosedState closedState, PartitionReplica.Activator activator)
             throws IOException {
-        return closed(group, rest, true, activator);
+        return closed(group, closedState, true, activator);
     }
 
     /**
      * Creates a replica that was open when the process ended. Its checkpoint may lack entries that it has acknowledged, so it does not count
      * as hibernated.
      */
-    public PartitionReplica interrupted(GroupId group, Rest rest, PartitionReplica.Activator activator)
+    public PartitionReplica interrupted(GroupId group, ClosedState closedState, PartitionReplica.Activator activator)
             throws IOException {
-        return closed(group, rest, false, activator);
+        return closed(group, closedState, false, activator);
     }
 
     private PartitionReplica closed(
-            GroupId group, Rest rest, boolean isHibernated, PartitionReplica.Activator activator) throws IOException {
+            GroupId group, ClosedState closedState, boolean isHibernated, PartitionReplica.Activator activator)
+            throws IOException {
         return new PartitionReplica(
-                groups.closed(group, rest),
+                groups.closed(group, closedState),
                 hibernatedLog(group),
                 isHibernated,
                 addressOf,
@@ -175,7 +176,7 @@ public final class PartitionHost {
      * @return what is known about the closed replica
      * @throws IOException if the replica could not be hibernated, for example because a new entry arrived; it may be closed nevertheless
      */
-    public Rest rest(PartitionReplica replica) throws IOException {
+    public ClosedState hibernate(PartitionReplica replica) throws IOException {
         ReplicatedGroup handle = replica.group();
         if (handle.logEnd().equals(EntryId.NONE)) {
             return close(replica); // the log is empty, so a checkpoint is not needed
@@ -193,7 +194,7 @@ public final class PartitionHost {
                 || checkpoint.getAppliedIndex() != handle.logEnd().index()) {
             throw new IOException("the checkpoint of " + handle.group() + " does not include its last entries");
         }
-        Rest facts = close(replica);
+        ClosedState facts = close(replica);
         if (!replica.isHibernated()) {
             throw new IOException(handle.group() + " received an entry while it was being hibernated");
         }
@@ -201,12 +202,12 @@ public final class PartitionHost {
     }
 
     /** Closes an open replica without a checkpoint, as a stop of the node would. One thread at a time per replica. */
-    public Rest close(PartitionReplica replica) throws IOException {
+    public ClosedState close(PartitionReplica replica) throws IOException {
         GroupId group = replica.group().group();
         HibernatedLog meanwhile = hibernatedLog(group);
         meanwhile.freeze();
         replica.closing(meanwhile);
-        Rest facts = replica.group().close();
+        ClosedState facts = replica.group().close();
         replica.closed(hibernatedLog(group));
         return facts;
     }

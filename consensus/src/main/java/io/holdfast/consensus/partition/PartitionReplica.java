@@ -53,7 +53,7 @@ public final class PartitionReplica implements Replica {
     /** Activates hibernated partitions. */
     public interface Activator {
         /** Opens the Raft group on all its nodes. Completes, on any thread, when a leader is known. */
-        CompletableFuture<Void> wake(PartitionReplica replica);
+        CompletableFuture<Void> activate(PartitionReplica replica);
 
         /** Completes with whether a majority of the members confirms that the group is hibernated with the same log end as this replica. */
         CompletableFuture<Boolean> confirmHibernation(PartitionReplica replica);
@@ -208,9 +208,9 @@ public final class PartitionReplica implements Replica {
     }
 
     @Override
-    public CompletableFuture<Void> awake() {
+    public CompletableFuture<Void> activate() {
         use();
-        return isSettled() ? CompletableFuture.completedFuture(null) : activator.wake(this);
+        return isSettled() ? CompletableFuture.completedFuture(null) : activator.activate(this);
     }
 
     // ---- parts of the replica
@@ -352,9 +352,9 @@ public final class PartitionReplica implements Replica {
                     .confirmHibernation(this)
                     .thenCompose(confirmed -> confirmed
                             ? CompletableFuture.completedFuture(null)
-                            : awake().thenCompose(ok -> whenOpen.get()));
+                            : activate().thenCompose(ok -> whenOpen.get()));
         }
-        return awake().thenCompose(ok -> whenOpen.get());
+        return activate().thenCompose(ok -> whenOpen.get());
     }
 
     /** Streams the last checkpoint to a replica that is far behind. Blocks until it is sent. */

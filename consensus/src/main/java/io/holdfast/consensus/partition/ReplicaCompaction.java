@@ -57,7 +57,7 @@ public final class ReplicaCompaction implements ReplicaComponent {
 
     private void write(CompactCommand command) throws IOException, InterruptedException {
         try {
-            replica.awake()
+            replica.activate()
                     .thenCompose(ok -> replica.writes().propose(one -> one.setCompact(command)))
                     .get(ENTRY_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException e) {

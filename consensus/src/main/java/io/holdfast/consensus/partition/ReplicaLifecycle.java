@@ -1,8 +1,8 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +55,9 @@ final class ReplicaLifecycle {
     /** Whether, at some moment during this call, the replica is hibernated and its log ends at {@code end}. */
     @SuppressWarnings("ReferenceEquality") // each hibernation creates a new object, even with equal content
     boolean hibernatesAt(EntryId end) {
-        Rest before = group.rest();
+        ClosedState before = group.closedState();
         boolean isHibernated = phase instanceof Closed closed && closed.isHibernated && closed.failure == null;
-        return before.end().equals(end) && isHibernated && group.rest() == before;
+        return before.end().equals(end) && isHibernated && group.closedState() == before;
     }
 
     /** Why the replica cannot be used; null if it can be used. */
@@ -136,7 +136,7 @@ final class ReplicaLifecycle {
     /** Called after Raft has closed. Nothing changes the log any more. */
     void closed(HibernatedLog log) throws IOException {
         String failure = phase instanceof Closed closed ? closed.failure : null;
-        replace(new Closed(log, log.appliedIndex() == group.rest().end().index(), failure));
+        replace(new Closed(log, log.appliedIndex() == group.closedState().end().index(), failure));
     }
 
     private void replace(Phase next) throws IOException {

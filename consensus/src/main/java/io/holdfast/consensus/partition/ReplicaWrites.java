@@ -91,7 +91,7 @@ public final class ReplicaWrites {
         if (isLeader && replica.group().isLeader()) {
             return result;
         } // otherwise the replica is closed, or has closed meanwhile
-        activator.wake(replica).whenComplete((ok, failure) -> {
+        activator.activate(replica).whenComplete((ok, failure) -> {
             if (failure instanceof Refusal refusal) {
                 entries.refuseWaiting(refusal);
             } else if (failure != null || !replica.group().isLeader()) {

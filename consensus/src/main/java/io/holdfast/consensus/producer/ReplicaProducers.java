@@ -17,7 +17,7 @@ public final class ReplicaProducers implements ReplicaComponent {
 
     /** Completes with the partition's state of a producer, which includes all batches acknowledged before the call. */
     public CompletableFuture<Optional<ProducerRow>> find(long producerId) {
-        return replica.awake()
+        return replica.activate()
                 .thenCompose(ok -> replica.barrier())
                 .thenApply(ok -> replica.ask(ProducerTable.TYPE, table -> Optional.ofNullable(table.row(producerId))));
     }

@@ -55,7 +55,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
                 : CompletableFuture.completedFuture(false);
         return nothing.thenCompose(confirmed -> confirmed
                 ? CompletableFuture.completedFuture(List.of())
-                : whenAwake().thenCompose(ok -> coordinator.acquire(groupId, member, terms, early)));
+                : whenActive().thenCompose(ok -> coordinator.acquire(groupId, member, terms, early)));
     }
 
     /** See {@link QueueCoordinator#whenReady}. If the partition is hibernated, waits for its next record. */
@@ -78,10 +78,10 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
      * Completes when the replica is open and a leader is known. If that is already so, the call does not count as use and does not postpone
      * hibernation.
      */
-    public CompletableFuture<Void> whenAwake() {
+    public CompletableFuture<Void> whenActive() {
         return replica().isOpen() && replica().isSettled()
                 ? CompletableFuture.completedFuture(null)
-                : replica().awake();
+                : replica().activate();
     }
 
     private boolean isHibernatedAndSettled(long groupId) {

@@ -12,5 +12,5 @@ public interface GroupHost {
     boolean hasSharedLog();
 
     /** Creates the handle of a closed replica. A node has at most one handle of each group. */
-    ReplicatedGroup closed(GroupId group, Rest rest);
+    ReplicatedGroup closed(GroupId group, ClosedState closedState);
 }

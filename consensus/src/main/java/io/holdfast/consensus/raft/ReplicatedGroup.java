@@ -29,7 +29,7 @@ public interface ReplicatedGroup {
      *
      * @return the state of the replica after it stopped accepting entries. It may have acknowledged entries that it had not applied
      */
-    Rest close() throws IOException;
+    ClosedState close() throws IOException;
 
     /** Closes the replica if it is open, and deletes its Raft log and votes. */
     void delete() throws IOException;
@@ -37,7 +37,7 @@ public interface ReplicatedGroup {
     boolean isOpen();
 
     /** The state when the replica was last closed. Each time it is closed, this is a new object. */
-    Rest rest();
+    ClosedState closedState();
 
     /** False after an open replica has stopped by itself. It does so when it is no longer a member of its group. */
     boolean isAlive();

@@ -47,7 +47,7 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
         CancelCommand.Builder cancel = CancelCommand.newBuilder();
         positions.forEach(position -> cancel.addKeys(position.toKey()));
         return replica()
-                .awake()
+                .activate()
                 .thenCompose(ok -> replica().propose(ScheduleTable.TYPE, cancel.build(), CancelReply.parser()))
                 .thenApply(CancelReply::getCancelledList);
     }

@@ -1,11 +1,11 @@
 package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.RaftTrio;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.storage.journal.JournalSettings;
@@ -70,7 +70,7 @@ final class SharedTrio implements Closeable {
                 Map<Integer, TextMachine.Disk> others = new ConcurrentHashMap<>();
                 nodes.forEach(node -> others.put(node.peer.nodeId(), node.disks.get(group)));
                 TextMachine machine = new TextMachine(group, disks.get(group), others);
-                ReplicatedGroup replica = shared.closed(group, Rest.unborn(founders));
+                ReplicatedGroup replica = shared.closed(group, ClosedState.neverOpened(founders));
                 replica.open(founders, machine);
                 replicas.put(group, replica);
                 machines.put(group, machine);

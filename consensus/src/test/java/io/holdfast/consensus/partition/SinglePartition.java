@@ -4,10 +4,10 @@ import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.Peer;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.RaftTrio;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.schedule.ScheduleResources;
@@ -27,7 +27,7 @@ public final class SinglePartition implements Closeable {
     /** Leaves it to the test to open a replica. */
     public static final PartitionReplica.Activator STAYS_CLOSED = new PartitionReplica.Activator() {
         @Override
-        public CompletableFuture<Void> wake(PartitionReplica hibernated) {
+        public CompletableFuture<Void> activate(PartitionReplica hibernated) {
             return CompletableFuture.failedFuture(new IOException("the test opens it"));
         }
 
@@ -56,7 +56,7 @@ public final class SinglePartition implements Closeable {
                 folder.resolve("raft"),
                 RaftTrio.settings(Duration.ofSeconds(1), 4 << 20, 1_000_000));
         partitions = host(folder, raft, tables, readers, timer, node -> "");
-        replica = partitions.hibernated(GroupId.ofPartition(7, 0), Rest.unborn(peers), STAYS_CLOSED);
+        replica = partitions.hibernated(GroupId.ofPartition(7, 0), ClosedState.neverOpened(peers), STAYS_CLOSED);
         raft.start();
         open();
     }
@@ -103,7 +103,7 @@ public final class SinglePartition implements Closeable {
     }
 
     public void hibernate() throws IOException {
-        partitions.rest(replica);
+        partitions.hibernate(replica);
     }
 
     /** As if the process had ended: without a checkpoint of what was applied last. */

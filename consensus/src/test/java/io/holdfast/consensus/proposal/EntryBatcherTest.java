@@ -123,7 +123,7 @@ class EntryBatcherTest {
     }
 
     @Test
-    void shouldKeepWritesWhileThePartitionIsAtRestAndProposeThemInOrder() {
+    void shouldKeepWritesWhileThePartitionIsHibernatedAndProposeThemInOrder() {
         for (int i = 0; i < 5; i++) {
             assertThat(batcher.append(batch(i))).isNotDone();
         }
@@ -139,7 +139,7 @@ class EntryBatcherTest {
     }
 
     @Test
-    void shouldGiveWritesBackAsNotAppliedIfNobodyWakes() {
+    void shouldGiveWritesBackAsNotAppliedIfActivationFails() {
         CompletableFuture<AppendResult> result = batcher.append(batch(0));
 
         batcher.refuseWaiting(
@@ -413,7 +413,7 @@ class EntryBatcherTest {
     }
 
     @Test
-    void shouldLeaveWritesAloneThatWaitForThePartitionToWake() {
+    void shouldLeaveWritesAloneThatWaitForActivation() {
         batcher.append(batch(0));
 
         propose(COMMAND);

@@ -62,7 +62,7 @@ class EarlyLeasesTest {
     }
 
     @Test
-    void shouldLeaseWhatGoesAlongWithAnotherEntryOfTheLane() {
+    void shouldLeaseRecordsThatShareTheEntryOfAnotherCommand() {
         partition.append("");
         LeasedRecord first = queues.acquire(1).join().get(0);
         CompletableFuture<List<LeasedRecord>> waits = queues.await("m", 10);

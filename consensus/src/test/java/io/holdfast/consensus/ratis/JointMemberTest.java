@@ -3,10 +3,10 @@ package io.holdfast.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import java.io.IOException;
@@ -56,7 +56,8 @@ class JointMemberTest {
         String address = peers.get(3).address();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         RatisHost started = new RatisHost(peers.get(3), "127.0.0.1", port, folder, SETTINGS);
-        started.closed(GROUP, Rest.unborn(peers.subList(0, 3))).open(peers.subList(0, 3), new Forgetful(null));
+        started.closed(GROUP, ClosedState.neverOpened(peers.subList(0, 3)))
+                .open(peers.subList(0, 3), new Forgetful(null));
         started.start();
         return started;
     }

@@ -7,10 +7,10 @@ import io.holdfast.consensus.partition.PartitionHost;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.partition.PayloadReaders;
 import io.holdfast.consensus.partition.SinglePartition;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.internal.v1.PartitionCommand;
@@ -78,7 +78,7 @@ class LateEntryTest {
                     whileClosing.getAndSet(() -> {}).run();
                     return "";
                 });
-        replica = partitions.hibernated(GROUP, Rest.unborn(peers), SinglePartition.STAYS_CLOSED);
+        replica = partitions.hibernated(GROUP, ClosedState.neverOpened(peers), SinglePartition.STAYS_CLOSED);
         partitions.open(replica, peers);
         raft.start();
     }
@@ -92,27 +92,27 @@ class LateEntryTest {
     }
 
     @Test
-    void shouldRestWhereItsLogEnds() throws Exception {
+    void shouldHibernateWhereItsLogEnds() throws Exception {
         append(0, -1);
         append(1, 0);
         append(2, 2);
         RaftTrio.await(() -> replica.group().appliedIndex() == 2);
 
-        Rest rest = partitions.rest(replica);
+        ClosedState closedState = partitions.hibernate(replica);
 
-        assertThat(rest.end()).isEqualTo(new EntryId(TERM, 2));
-        assertThat(replica.hibernatesAt(rest.end())).isTrue();
+        assertThat(closedState.end()).isEqualTo(new EntryId(TERM, 2));
+        assertThat(replica.hibernatesAt(closedState.end())).isTrue();
     }
 
     /** The others may have applied it, and a reader who asked this one would miss its record. */
     @Test
-    void shouldNotRestWithAnEntryThatItHasNotApplied() throws Exception {
+    void shouldNotHibernateWithAnEntryThatItHasNotApplied() throws Exception {
         append(0, -1);
         append(1, 1);
         RaftTrio.await(() -> replica.group().appliedIndex() == 1);
         whileClosing.set(() -> append(2, 1));
 
-        assertThatThrownBy(() -> partitions.rest(replica)).hasMessageContaining("received an entry");
+        assertThatThrownBy(() -> partitions.hibernate(replica)).hasMessageContaining("received an entry");
 
         assertThat(replica.isOpen()).isFalse();
         assertThat(replica.group().logEnd()).isEqualTo(new EntryId(TERM, 2));

@@ -30,9 +30,9 @@ class LongerLogTest {
             RaftTrio.await(() -> trio.replica(1).logEnd().equals(trio.leader().logEnd()));
             EntryId checkpoint =
                     new EntryId(trio.leader().term(), trio.leader().logEnd().index() - ENTRIES_AFTER_THE_CHECKPOINT);
-            trio.rest(2);
-            trio.restLeader();
-            trio.rest(1);
+            trio.hibernate(2);
+            trio.hibernateLeader();
+            trio.hibernate(1);
             trio.open(1, checkpoint);
 
             InstallSnapshotReplyProto answer = trio.tellToInstall(1, checkpoint.index() + 1);

@@ -36,7 +36,7 @@ class PurgedLogTest {
                     trio.replica(1).appliedIndex() == trio.leader().logEnd().index());
             RaftTrio.get(trio.replica(1).checkpoint());
             long end = trio.leader().logEnd().index();
-            trio.rest(1);
+            trio.hibernate(1);
             propose(trio, KEPT);
             RaftTrio.get(trio.leader().checkpoint());
             RaftTrio.await(() -> logStart() == end + 1);

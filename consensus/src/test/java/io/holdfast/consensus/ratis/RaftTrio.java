@@ -2,12 +2,12 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import java.io.Closeable;
@@ -75,7 +75,7 @@ public final class RaftTrio implements Closeable {
             int port = Integer.parseInt(peer.address().substring(peer.address().indexOf(':') + 1));
             RatisHost host = new RatisHost(peer, "127.0.0.1", port, folder.resolve("node-" + peer.nodeId()), settings);
             host.start();
-            ReplicatedGroup replica = host.closed(GROUP, Rest.unborn(peers));
+            ReplicatedGroup replica = host.closed(GROUP, ClosedState.neverOpened(peers));
             AtomicReference<@Nullable EntryId> disk = new AtomicReference<>();
             members.add(new Member(host, peer, replica, disk));
             if (members.size() <= open) {
@@ -219,12 +219,12 @@ public final class RaftTrio implements Closeable {
         return members.stream().map(Member::peer).toList();
     }
 
-    void restLeader() throws IOException {
-        rest(0);
+    void hibernateLeader() throws IOException {
+        hibernate(0);
     }
 
-    /** Puts one to rest: it keeps its Raft log and its votes. */
-    void rest(int ordinal) throws IOException {
+    /** Hibernates one: it keeps its Raft log and its votes. */
+    void hibernate(int ordinal) throws IOException {
         replica(ordinal).close();
     }
 

@@ -75,7 +75,7 @@ class ReadBarrierTest {
     void readersOfALeaderThatStopsAreTold() throws Exception {
         trio.closeFollowers();
         CompletableFuture<Void> read = trio.leader().readBarrier();
-        trio.restLeader();
+        trio.hibernateLeader();
         RaftTrio.await(read::isDone);
         assertThat(read.handle((reply, failure) -> failure == null)).isCompletedWithValue(false);
     }

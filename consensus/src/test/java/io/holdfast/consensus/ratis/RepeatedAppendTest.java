@@ -3,6 +3,7 @@ package io.holdfast.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.Forgetful;
@@ -10,7 +11,6 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import java.io.IOException;
@@ -80,7 +80,7 @@ class RepeatedAppendTest {
         String address = peers.get(2).address();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         host = new RatisHost(peers.get(2), "127.0.0.1", port, folder, SETTINGS);
-        replica = host.closed(GROUP, Rest.unborn(peers));
+        replica = host.closed(GROUP, ClosedState.neverOpened(peers));
         GroupMachine machine = new Forgetful(null) {
             @Override
             protected @Nullable EntryId load(EntryLog log) {

@@ -1,11 +1,11 @@
 package io.holdfast.consensus.ratis;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.files.RaftLogFile;
 import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.consensus.ratis.host.RaftSettings;
@@ -132,7 +132,7 @@ public final class SavedLog {
 
     /** Opens the group, and waits until it leads. */
     ReplicatedGroup open(RatisHost host) throws Exception {
-        ReplicatedGroup replica = host.closed(GROUP, Rest.unborn(List.of(self)));
+        ReplicatedGroup replica = host.closed(GROUP, ClosedState.neverOpened(List.of(self)));
         replica.open(List.of(self), new Forgetful(null));
         RaftTrio.await(replica::isReadyLeader);
         return replica;

@@ -41,7 +41,7 @@ final class LocalShards {
     /** Asks a shard that this node leads. Activates it first if it is hibernated. */
     <T> CompletableFuture<T> onLeader(GroupId shard, Function<ConsumerGroupCoordinator, CompletableFuture<T>> action) {
         PartitionReplica replica = replica(shard);
-        return replica.awake().thenCompose(ok -> {
+        return replica.activate().thenCompose(ok -> {
             if (!replica.consumerGroups().leads()) {
                 throw replica.consumerGroups().notLeader();
             }

@@ -146,7 +146,7 @@ public final class AppendValidator {
         if (draining || replica == null || !(replica.group().isLeader() || willLead(replica, leader))) {
             state.checkNotDeleted(group);
             if (replica != null && replica.damage() != null && !replica.isSettled()) {
-                replica.awake(); // the replica cannot be opened, but the attempt informs the other nodes
+                replica.activate(); // the replica cannot be opened, but the attempt informs the other nodes
             }
             boolean here = leader == state.nodeId();
             throw Refusal.notLeader(

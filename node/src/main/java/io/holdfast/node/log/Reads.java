@@ -124,7 +124,7 @@ public final class Reads {
 
     private CompletableFuture<Boolean> seen(PartitionReplica replica, long offset, long deadline) {
         if (!replica.isOpen() && replica.highWatermark() <= offset) {
-            replica.awake(); // other replicas have been activated and have newer records
+            replica.activate(); // other replicas have been activated and have newer records
         }
         return readable(replica, offset, deadline);
     }

@@ -239,7 +239,7 @@ public final class ReplicaReconciler implements Closeable {
             hibernation.checks().watch(replica, wanted);
         });
         members.flush();
-        hibernation.checks().wakeNeighbours();
+        hibernation.checks().activateNeighbours();
         leaders.spread(image, state.replicas());
         String held = busy.report(System.nanoTime());
         if (!held.isEmpty()) {

@@ -68,7 +68,7 @@ final class LocalQueues {
         return onLeader(
                         group,
                         partition,
-                        queues -> queues.whenAwake()
+                        queues -> queues.whenActive()
                                 .thenCompose(ok -> queues.coordinator().settle(groupId, settlements)))
                 .thenApply(failures -> {
                     List<SettleResult> results = failures.stream()
@@ -114,7 +114,7 @@ final class LocalQueues {
                 .thenCompose(plan -> planOnly
                         ? CompletableFuture.completedFuture(plan)
                         : replica.queues()
-                                .whenAwake()
+                                .whenActive()
                                 .thenCompose(ok -> split.goBack(
                                         group,
                                         partition,
@@ -157,7 +157,7 @@ final class LocalQueues {
         return onLeader(
                 group,
                 partition,
-                queues -> queues.whenAwake()
+                queues -> queues.whenActive()
                         .thenCompose(ok -> split.goBack(group, partition, () -> {
                             List<CompletableFuture<RedriveResult>> all = new ArrayList<>();
                             for (int i = 0; i < deadLetters.size(); i++) {
@@ -214,7 +214,7 @@ final class LocalQueues {
         return onLeader(
                 group(request.getGroupId()),
                 request.getPartition(),
-                queues -> queues.whenAwake()
+                queues -> queues.whenActive()
                         .thenCompose(ok ->
                                 queues.coordinator().operators().purge(request.getGroupId(), request.getPurge())));
     }
@@ -223,7 +223,7 @@ final class LocalQueues {
         return onLeader(
                 group(groupId),
                 partition,
-                queues -> queues.whenAwake()
+                queues -> queues.whenActive()
                         .thenCompose(ok -> queues.coordinator().operators().decide(groupId, offsets, decision)));
     }
 

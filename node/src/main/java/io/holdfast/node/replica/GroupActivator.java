@@ -68,7 +68,7 @@ final class GroupActivator {
     }
 
     /** Completes when a leader is known. Fails with a {@link Refusal} if the replica cannot be opened or no leader is found. */
-    CompletableFuture<Void> wake(PartitionReplica replica) {
+    CompletableFuture<Void> activate(PartitionReplica replica) {
         GroupId group = replica.group().group();
         CompletableFuture<Void> mine = new CompletableFuture<>();
         CompletableFuture<Void> running = activating.putIfAbsent(group, mine);
@@ -93,7 +93,7 @@ final class GroupActivator {
     }
 
     /** Called when a leader of a group is known. */
-    void awake(GroupId group) {
+    void activated(GroupId group) {
         CompletableFuture<Void> done = activating.get(group);
         if (done != null) {
             done.complete(null);

@@ -51,7 +51,7 @@ final class GroupHibernator {
     }
 
     /** Called when a leader wants to hibernate a group. Returns whether this member agrees. */
-    boolean onRest(GroupId group, long term, EntryId end) {
+    boolean onHibernate(GroupId group, long term, EntryId end) {
         PartitionReplica replica = state.replica(group);
         if (replica == null
                 || activator.isActivating(group)
@@ -63,7 +63,7 @@ final class GroupHibernator {
             try {
                 synchronized (replica) {
                     if (!activator.isActivating(group) && canHibernate(replica, term, end)) {
-                        replicas.rest(replica);
+                        replicas.hibernate(replica);
                     }
                 }
             } catch (IOException | RuntimeException e) {
@@ -115,7 +115,7 @@ final class GroupHibernator {
                 .setLastEntry(LocalReplicas.lastEntry(end))
                 .build();
         return channels.ask(state.nodeAddress(node), ANSWER_MS, stub -> stub.hibernateGroup(request))
-                .thenApply(answer -> answer.getRests());
+                .thenApply(answer -> answer.getHibernates());
     }
 
     /**
@@ -130,7 +130,7 @@ final class GroupHibernator {
                         && !replica.writes().hasWaiting()
                         && handle.isLeader()
                         && handle.logEnd().equals(end)) {
-                    replicas.rest(replica);
+                    replicas.hibernate(replica);
                     LOG.debug("{} is hibernated at {}", handle.group(), end);
                 } else {
                     replica.writes().resume();
@@ -143,7 +143,7 @@ final class GroupHibernator {
             hibernating.remove(handle.group());
         }
         if (!replica.isOpen() && replica.writes().hasWaiting()) {
-            replica.awake();
+            replica.activate();
         }
     }
 
@@ -169,7 +169,7 @@ final class GroupHibernator {
                 if (replica.isOpen()
                         && handle.leaderNode() == 0
                         && (end.equals(EntryId.NONE) || handle.appliedIndex() == end.index())) {
-                    replicas.rest(replica);
+                    replicas.hibernate(replica);
                     LOG.info("{} found no leader, and is closed to make room for other groups", handle.group());
                 }
             }

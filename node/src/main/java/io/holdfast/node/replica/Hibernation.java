@@ -82,8 +82,8 @@ public final class Hibernation implements PartitionReplica.Activator {
     }
 
     @Override
-    public CompletableFuture<Void> wake(PartitionReplica replica) {
-        return activator.wake(replica);
+    public CompletableFuture<Void> activate(PartitionReplica replica) {
+        return activator.activate(replica);
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class Hibernation implements PartitionReplica.Activator {
         PartitionReplica replica = state.replica(group);
         if (replica != null && node != state.nodeId()) {
             replica.follows();
-            activator.awake(group);
+            activator.activated(group);
         }
     }
 
@@ -105,12 +105,12 @@ public final class Hibernation implements PartitionReplica.Activator {
         PartitionReplica replica = state.replica(group);
         if (replica != null) {
             replica.leads();
-            activator.awake(group);
+            activator.activated(group);
         }
     }
 
     /** Called when a peer asks this node to open its replica. */
-    public CompletableFuture<ActivatedGroup> onWake(GroupId group) {
+    public CompletableFuture<ActivatedGroup> onActivate(GroupId group) {
         PartitionReplica replica = state.replica(group);
         if (replica == null) {
             return CompletableFuture.completedFuture(ActivatedGroup.getDefaultInstance());
@@ -148,8 +148,8 @@ public final class Hibernation implements PartitionReplica.Activator {
     }
 
     /** Called when a leader wants to hibernate a group. Returns whether this member agrees. */
-    public boolean onRest(GroupId group, long term, EntryId end) {
-        return hibernator.onRest(group, term, end);
+    public boolean onHibernate(GroupId group, long term, EntryId end) {
+        return hibernator.onHibernate(group, term, end);
     }
 
     private void run(Runnable task) {

@@ -134,7 +134,7 @@ public final class HibernationChecks {
                 && !wanted.isReached(members)
                 && isMineToActivate(wanted, members)
                 && activator.count() < ACTIVATIONS_FOR_MEMBERS_MAX) {
-            activator.wake(replica);
+            activator.activate(replica);
         }
     }
 
@@ -165,7 +165,7 @@ public final class HibernationChecks {
     }
 
     /** Sends the activation requests that {@link #watch} has collected, in one message per node. */
-    public void wakeNeighbours() {
+    public void activateNeighbours() {
         toActivate.forEach((node, groups) -> {
             if (!state.isDown(node)) {
                 activator.ask(node, List.copyOf(groups)).exceptionally(e -> List.of());

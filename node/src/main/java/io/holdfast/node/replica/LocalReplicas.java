@@ -4,12 +4,12 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionHost;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.internal.v1.HibernationRow;
 import io.holdfast.internal.v1.LastEntry;
 import io.holdfast.internal.v1.NodeRow;
@@ -89,12 +89,14 @@ public final class LocalReplicas {
             if (!group.isPartition() || !row.getOpened()) {
                 continue;
             }
-            Rest rest = row.hasRest() ? rest(row.getRest()) : Rest.unborn(peers(row.getPeersList()));
-            PartitionReplica replica = row.hasRest()
-                    ? partitions.hibernated(group, rest, activator)
-                    : partitions.interrupted(group, rest, activator);
+            ClosedState closedState = row.hasHibernation()
+                    ? closedState(row.getHibernation())
+                    : ClosedState.neverOpened(peers(row.getPeersList()));
+            PartitionReplica replica = row.hasHibernation()
+                    ? partitions.hibernated(group, closedState, activator)
+                    : partitions.interrupted(group, closedState, activator);
             state.addReplica(group, replica);
-            if (!row.hasRest()) {
+            if (!row.hasHibernation()) {
                 interrupted.put(replica, partitions.lastWrittenMs(group));
             }
         }
@@ -107,8 +109,8 @@ public final class LocalReplicas {
     /** Adds a replica that the metadata has assigned to this node. It is opened when it is first needed. */
     public void add(MetadataImage image, TopicRow topic, int partition) throws IOException {
         GroupId group = MetadataImage.group(topic, partition);
-        Rest unborn = Rest.unborn(image.openingPeers(topic, partition, self()));
-        state.addReplica(group, partitions.hibernated(group, unborn, activator));
+        ClosedState neverOpened = ClosedState.neverOpened(image.openingPeers(topic, partition, self()));
+        state.addReplica(group, partitions.hibernated(group, neverOpened, activator));
     }
 
     /**
@@ -172,8 +174,8 @@ public final class LocalReplicas {
         } else if (row.getOpened() && !groups.exists(group)) {
             throw new IOException("its Raft log and votes are missing: stop the node, empty its data"
                     + " directory and start it again; it will copy everything from the other replicas");
-        } else if (row.hasRest()) {
-            row = row.toBuilder().clearRest().build();
+        } else if (row.hasHibernation()) {
+            row = row.toBuilder().clearHibernation().build();
             identity.storeReplica(group, row);
         }
         return row;
@@ -189,12 +191,12 @@ public final class LocalReplicas {
     }
 
     /** Hibernates a replica that has applied all entries. */
-    void rest(PartitionReplica replica) throws IOException {
+    void hibernate(PartitionReplica replica) throws IOException {
         GroupId group = replica.group().group();
         synchronized (replica) {
-            Rest rest;
+            ClosedState closedState;
             try {
-                rest = partitions.rest(replica);
+                closedState = partitions.hibernate(replica);
             } catch (IOException e) {
                 if (!replica.isOpen()) {
                     state.closed(replica);
@@ -206,7 +208,10 @@ public final class LocalReplicas {
             ReplicaRow row = identity.replica(group);
             if (row != null) {
                 identity.storeReplica(
-                        group, row.toBuilder().setRest(restRow(rest)).build());
+                        group,
+                        row.toBuilder()
+                                .setHibernation(hibernationRow(closedState))
+                                .build());
             }
         }
     }
@@ -306,16 +311,16 @@ public final class LocalReplicas {
         return rows.stream().map(MetadataImage::peer).toList();
     }
 
-    private static HibernationRow restRow(Rest rest) {
+    private static HibernationRow hibernationRow(ClosedState closedState) {
         return HibernationRow.newBuilder()
-                .setTerm(rest.term())
-                .setLastEntry(lastEntry(rest.end()))
-                .addAllMembers(rows(rest.members()))
+                .setTerm(closedState.term())
+                .setLastEntry(lastEntry(closedState.end()))
+                .addAllMembers(rows(closedState.members()))
                 .build();
     }
 
-    private static Rest rest(HibernationRow row) {
-        return new Rest(row.getTerm(), logEnd(row.getLastEntry()), peers(row.getMembersList()));
+    private static ClosedState closedState(HibernationRow row) {
+        return new ClosedState(row.getTerm(), logEnd(row.getLastEntry()), peers(row.getMembersList()));
     }
 
     static LastEntry lastEntry(EntryId end) {

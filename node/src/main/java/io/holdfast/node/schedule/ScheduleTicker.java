@@ -56,17 +56,17 @@ final class ScheduleTicker implements AutoCloseable {
             long earliest = replica.schedule().earliestMs();
             boolean mine = earliest <= now + WAKE_AHEAD_MS && state.leader(group) == state.nodeId();
             if (mine || earliest < now - WAKE_FOR_OTHERS_MS) {
-                wake(group, replica);
+                activate(group, replica);
             }
         });
     }
 
-    private void wake(GroupId group, PartitionReplica replica) {
+    private void activate(GroupId group, PartitionReplica replica) {
         long now = System.nanoTime();
         Long before = activatedNanos.get(group);
         if (before == null || now - before > WAKE_AGAIN_NANOS) {
             activatedNanos.put(group, now);
-            replica.awake();
+            replica.activate();
         }
     }
 

@@ -206,15 +206,16 @@ public final class NodeOperations {
     private CompletableFuture<ActivateGroupsResponse> activateGroups(
             RequestContext context, ActivateGroupsRequest request) {
         Hibernation groups = partitionsReady();
-        List<CompletableFuture<ActivatedGroup>> woken = new ArrayList<>();
+        List<CompletableFuture<ActivatedGroup>> activated = new ArrayList<>();
         for (ByteString id : request.getGroupIdsList()) {
-            woken.add(groups.onWake(group(id)));
+            activated.add(groups.onActivate(group(id)));
         }
-        return CompletableFuture.allOf(woken.toArray(CompletableFuture[]::new)).thenApply(ok -> {
-            ActivateGroupsResponse.Builder response = ActivateGroupsResponse.newBuilder();
-            woken.forEach(one -> response.addGroups(one.join()));
-            return response.build();
-        });
+        return CompletableFuture.allOf(activated.toArray(CompletableFuture[]::new))
+                .thenApply(ok -> {
+                    ActivateGroupsResponse.Builder response = ActivateGroupsResponse.newBuilder();
+                    activated.forEach(one -> response.addGroups(one.join()));
+                    return response.build();
+                });
     }
 
     private CompletableFuture<StandForElectionResponse> standForElection(
@@ -226,10 +227,10 @@ public final class NodeOperations {
     private CompletableFuture<HibernateGroupResponse> hibernateGroup(
             RequestContext context, HibernateGroupRequest request) {
         LastEntry last = request.getLastEntry();
-        boolean rests =
-                partitionsReady().onRest(group(request.getGroupId()), request.getTerm(), LocalReplicas.logEnd(last));
+        boolean hibernates = partitionsReady()
+                .onHibernate(group(request.getGroupId()), request.getTerm(), LocalReplicas.logEnd(last));
         return CompletableFuture.completedFuture(
-                HibernateGroupResponse.newBuilder().setRests(rests).build());
+                HibernateGroupResponse.newBuilder().setHibernates(hibernates).build());
     }
 
     private CompletableFuture<ConfirmHibernationResponse> confirmHibernation(

@@ -14,7 +14,7 @@ class ActivationPaceTest {
     private long now = 1;
 
     @Test
-    void shouldWakeMoreAtATimeWhileItGoesFast() {
+    void shouldActivateMoreAtATimeWhileItGoesFast() {
         fill();
         int before = underWay.size();
 
@@ -27,7 +27,7 @@ class ActivationPaceTest {
     }
 
     @Test
-    void shouldWakeFewerAtATimeWhenItGoesSlowlyButAlwaysOne() {
+    void shouldActivateFewerAtATimeWhenItGoesSlowlyButAlwaysOne() {
         for (int i = 0; i < 100; i++) {
             fill();
             endsAfterMs(5_000, true);

@@ -78,7 +78,7 @@ class LocalReplicasTest {
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
         replicas = new LocalReplicas(raft, partitions, identity, state, 10, new PartitionReplica.Activator() {
             @Override
-            public CompletableFuture<Void> wake(PartitionReplica replica) {
+            public CompletableFuture<Void> activate(PartitionReplica replica) {
                 return CompletableFuture.failedFuture(new IOException("it stays closed"));
             }
 
@@ -112,7 +112,11 @@ class LocalReplicasTest {
         GroupId idle = partition(0, open, 1_000_000);
         GroupId busiest = partition(1, open, 3_000_000);
         GroupId hibernated = partition(
-                2, open.toBuilder().setRest(HibernationRow.getDefaultInstance()).build(), 4_000_000);
+                2,
+                open.toBuilder()
+                        .setHibernation(HibernationRow.getDefaultInstance())
+                        .build(),
+                4_000_000);
         GroupId busy = partition(3, open, 2_000_000);
 
         assertThat(replicas.restore())

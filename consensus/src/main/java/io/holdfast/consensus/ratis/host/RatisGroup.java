@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.host;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.GroupFailure.Reason;
@@ -8,7 +9,6 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RaftBytes;
 import io.holdfast.consensus.ratis.RatisIds;
@@ -43,14 +43,14 @@ final class RatisGroup implements ReplicatedGroup {
     /** Null while hibernated. */
     private volatile RaftServer.@Nullable Division division;
 
-    private volatile Rest rest;
+    private volatile ClosedState closedState;
 
-    RatisGroup(RatisHost host, GroupId group, Peer self, RatisRequests requests, Rest rest) {
+    RatisGroup(RatisHost host, GroupId group, Peer self, RatisRequests requests, ClosedState closedState) {
         this.host = host;
         this.group = group;
         this.self = self;
         this.requests = requests;
-        this.rest = rest;
+        this.closedState = closedState;
     }
 
     @Override
@@ -60,10 +60,10 @@ final class RatisGroup implements ReplicatedGroup {
     }
 
     @Override
-    public Rest close() throws IOException {
+    public ClosedState close() throws IOException {
         host.close(group);
-        Rest now = new Rest(term(), endOnDisk(), List.copyOf(members()));
-        rest = now;
+        ClosedState now = new ClosedState(term(), endOnDisk(), List.copyOf(members()));
+        closedState = now;
         division = null;
         return now;
     }
@@ -90,8 +90,8 @@ final class RatisGroup implements ReplicatedGroup {
     }
 
     @Override
-    public Rest rest() {
-        return rest;
+    public ClosedState closedState() {
+        return closedState;
     }
 
     @Override
@@ -121,28 +121,28 @@ final class RatisGroup implements ReplicatedGroup {
     @Override
     public long term() {
         RaftServer.Division open = division;
-        return open == null ? rest.term() : open.getInfo().getCurrentTerm();
+        return open == null ? closedState.term() : open.getInfo().getCurrentTerm();
     }
 
     @Override
     public long appliedIndex() {
         RaftServer.Division open = division;
         return open == null
-                ? rest.end().index()
+                ? closedState.end().index()
                 : open.getStateMachine().getLastAppliedTermIndex().getIndex();
     }
 
     @Override
     public long committedIndex() {
         RaftServer.Division open = division;
-        return open == null ? rest.end().index() : open.getRaftLog().getLastCommittedIndex();
+        return open == null ? closedState.end().index() : open.getRaftLog().getLastCommittedIndex();
     }
 
     @Override
     public EntryId logEnd() {
         RaftServer.Division open = division;
         if (open == null) {
-            return rest.end();
+            return closedState.end();
         }
         // Ratis closes the log of a replica that is no longer a member.
         TermIndex last = open.getRaftLog().isOpened() ? open.getRaftLog().getLastEntryTermIndex() : null;
@@ -161,7 +161,7 @@ final class RatisGroup implements ReplicatedGroup {
     public boolean isMember() {
         RaftServer.Division open = division;
         if (open == null) {
-            return rest.members().stream().anyMatch(peer -> peer.name().equals(self.name()));
+            return closedState.members().stream().anyMatch(peer -> peer.name().equals(self.name()));
         }
         return isSettled(open)
                 && open.getRaftConf().getCurrentPeers().stream()
@@ -189,7 +189,7 @@ final class RatisGroup implements ReplicatedGroup {
     public List<Peer> members() {
         RaftServer.Division open = division;
         if (open == null) {
-            return rest.members();
+            return closedState.members();
         }
         List<Peer> peers = new ArrayList<>();
         open.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).forEach(peer -> peers.add(RatisIds.peer(peer)));

@@ -1,12 +1,12 @@
 package io.holdfast.consensus.ratis.host;
 
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.holdfast.consensus.ratis.transport.RaftTransport;
@@ -151,9 +151,10 @@ public final class RatisHost implements GroupHost, Closeable {
     }
 
     @Override
-    public ReplicatedGroup closed(GroupId group, Rest rest) {
+    public ReplicatedGroup closed(GroupId group, ClosedState closedState) {
         RaftServer server = serverOf(RatisIds.of(group));
-        return new RatisGroup(this, group, self, new RatisRequests(server, group, self, clientId, callIds), rest);
+        return new RatisGroup(
+                this, group, self, new RatisRequests(server, group, self, clientId, callIds), closedState);
     }
 
     // ---- called by the groups

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.RaftTrio;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RawCall;
@@ -123,7 +123,7 @@ class KnownVoteTest {
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         RaftSettings settings = RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000);
         try (RatisHost host = new RatisHost(peers.get(0), "127.0.0.1", port, folder, settings)) {
-            host.closed(GROUP, Rest.unborn(peers)).open(peers, new Forgetful(null));
+            host.closed(GROUP, ClosedState.neverOpened(peers)).open(peers, new Forgetful(null));
             host.start();
             step.with(host);
         }

@@ -1,11 +1,11 @@
 package io.holdfast.consensus.ratis.host;
 
+import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
-import io.holdfast.consensus.raft.Rest;
 import io.holdfast.consensus.ratis.RaftTrio;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +46,8 @@ class RatisHostTest {
                 open.add(CompletableFuture.runAsync(
                         () -> {
                             try {
-                                host.closed(group, Rest.unborn(peers)).open(peers, new Waiting(opening));
+                                host.closed(group, ClosedState.neverOpened(peers))
+                                        .open(peers, new Waiting(opening));
                             } catch (IOException e) {
                                 throw new UncheckedIOException(e);
                             }

@@ -9,9 +9,9 @@ import java.util.List;
  * @param end of its log
  * @param members of the group at that time
  */
-public record Rest(long term, EntryId end, List<Peer> members) {
+public record ClosedState(long term, EntryId end, List<Peer> members) {
     /** The state of a group that was never opened. */
-    public static Rest unborn(List<Peer> founders) {
-        return new Rest(0, EntryId.NONE, List.copyOf(founders));
+    public static ClosedState neverOpened(List<Peer> founders) {
+        return new ClosedState(0, EntryId.NONE, List.copyOf(founders));
     }
 }
