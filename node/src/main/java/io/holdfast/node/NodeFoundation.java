@@ -1,0 +1,122 @@
+package io.holdfast.node;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.gateway.http.HttpServer;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.server.ApiServer;
+import io.holdfast.node.server.NodeOperations;
+import io.holdfast.node.tls.CertificateFiles;
+import io.holdfast.node.tls.NodeTls;
+import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.state.StateTables;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of a node that need no cluster: its data directory, threads, certificates and ports. Immutable after the constructor. */
+final class NodeFoundation {
+    final NodeConfig config;
+    final Path data;
+    final DiskSpace disk;
+    final MetricRegistry registry = new MetricRegistry();
+    final PrometheusRegistry figures = new PrometheusRegistry();
+    final NodeThreads threads;
+    final StateTables tables;
+    final NodeIdentity identity;
+    /** Null if nothing is encrypted. */
+    final @Nullable NodeTls tls;
+
+    final NodeOperations nodeOperations;
+    final RequestMemory requestMemory;
+    final ApiServer server;
+    /** Null if the node has no HTTP port. */
+    final @Nullable HttpServer http;
+
+    final NodeChannels channels;
+
+    /** @param notReady what the node waits for; empty if it is ready */
+    NodeFoundation(NodeConfig config, String version, Steps steps, Supplier<String> notReady) throws IOException {
+        this.config = config;
+        data = config.dataDirectory().toAbsolutePath();
+        DurableDirectory.createPrivate(data);
+        steps.started("directory lock", DirectoryLock.take(data));
+        DataFormat.check(data);
+        disk = new DiskSpace(data, config.diskFreeBytesMin());
+        threads = steps.started("threads", new NodeThreads());
+        tables = steps.started("state tables", StateTables.open(data.resolve("state"), data.resolve("native")));
+        identity = NodeIdentity.open(tables, configured(config, version));
+        tls = tls(config, steps);
+        nodeOperations = new NodeOperations(identity.self(), threads.senders, config.copyBytesPerSecond());
+        requestMemory = new RequestMemory(config.limits().nodeBytesInFlightMax());
+        server = steps.started(
+                "api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, requestMemory));
+        http = config.httpPort() == 0
+                ? null
+                : steps.started(
+                        "http",
+                        new HttpServer(
+                                config,
+                                tls == null || tls.acceptsPlaintext() ? null : tls.forGateways(),
+                                figures,
+                                registry,
+                                server.userConnections(),
+                                requestMemory,
+                                notReady::get,
+                                threads.requests));
+        channels = steps.started("channels", new NodeChannels(tls));
+    }
+
+    private static NodeRow configured(NodeConfig config, String version) {
+        return NodeRow.newBuilder()
+                .setNodeId(config.nodeId())
+                .setApiAddress(config.apiAddress())
+                .setNodeAddress(config.nodeAddress())
+                .setRaftAddress(config.raftAddress())
+                .setRack(config.rack())
+                .setVersion(version)
+                .setFeatureLevel(FeatureLevel.KNOWN)
+                .setKafkaAddress(config.kafkaAddress())
+                .setAcceptsTls(config.security().certificates() != null)
+                .build();
+    }
+
+    private static @Nullable NodeTls tls(NodeConfig config, Steps steps) throws IOException {
+        Path certificates = config.security().certificates();
+        if (certificates == null) {
+            return null;
+        }
+        CertificateFiles files;
+        try {
+            files = CertificateFiles.find(certificates, config.host());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("security.certificates: " + e.getMessage());
+        }
+        return steps.started("tls", new NodeTls(files, config.security().acceptsPlaintext()));
+    }
+
+    /** Encrypts connections to other nodes as soon as the metadata say that all of them accept it. Does nothing without certificates. */
+    void encryptWhenPossible(ClusterState state) {
+        NodeTls certificates = tls;
+        if (certificates != null) {
+            certificates.useOnceAllNodesAccept(() -> acceptTls(state));
+            registry.register("holdfast.certificate.expiry.seconds", (Gauge<Long>)
+                    () -> certificates.expiry().getEpochSecond());
+        }
+    }
+
+    private static boolean acceptTls(ClusterState state) {
+        Collection<NodeRow> nodes = state.image().nodes().values();
+        return !nodes.isEmpty() && nodes.stream().allMatch(NodeRow::getAcceptsTls);
+    }
+}

@@ -1,0 +1,182 @@
+package io.holdfast.node;
+
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.consumer.ConsumerGroupResources;
+import io.holdfast.consensus.engine.SharedHost;
+import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.MetadataReplica;
+import io.holdfast.consensus.partition.PartitionComponents;
+import io.holdfast.consensus.partition.PartitionHost;
+import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
+import io.holdfast.consensus.partition.PayloadReaders;
+import io.holdfast.consensus.queue.QueueResources;
+import io.holdfast.consensus.queue.RecordCache;
+import io.holdfast.consensus.raft.GroupHost;
+import io.holdfast.consensus.ratis.host.RatisHost;
+import io.holdfast.consensus.ratis.transport.TransportTls;
+import io.holdfast.consensus.schedule.ScheduleResources;
+import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionEngine;
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.consumer.ImageTopics;
+import io.holdfast.node.metadata.ClusterFormation;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.node.metadata.MetadataFollower;
+import io.holdfast.node.metadata.MetadataOpening;
+import io.holdfast.node.peer.RemoteCheckpoints;
+import io.holdfast.node.placement.ReplicaReconciler;
+import io.holdfast.node.queue.ImagePolicies;
+import io.holdfast.node.queue.ParentGates;
+import io.holdfast.node.replica.Hibernation;
+import io.holdfast.node.replica.LocalReplicas;
+import io.holdfast.storage.journal.JournalSettings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The Raft groups of a node: its replica of the metadata, and its replicas of partitions. Immutable after the constructor. */
+final class NodeGroups {
+    /** Memory for decoded records of queue groups. */
+    private static final long RECORD_CACHE_BYTES = 64 << 20;
+
+    final MetadataReplica metadata;
+    final MetadataClient metadataClient;
+    final ParentGates gates;
+    final PartitionHost partitions;
+    /** Not started yet. */
+    final ReplicaReconciler reconciler;
+    /** Completes when the partitions that were active before the start are open again. */
+    final CompletableFuture<Void> opened;
+
+    /** Opens the metadata group, and begins to open partitions. */
+    NodeGroups(
+            NodeFoundation base,
+            ClusterFormation.Outcome formation,
+            ClusterState state,
+            Steps steps,
+            Consumer<String> onFatal)
+            throws IOException {
+        NodeConfig config = base.config;
+        NodeThreads threads = base.threads;
+        NodeRow self = base.identity.self();
+        IntFunction<String> addresses = node -> nodeAddress(config, state, node);
+        PayloadReaders payloadReaders =
+                steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
+        TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
+        boolean isShared = config.partitionEngine() == PartitionEngine.PARTITION_ENGINE_SHARED;
+        RatisHost raft = new RatisHost(
+                MetadataImage.peer(self),
+                config.bindHost(),
+                config.raftPort(),
+                base.data.resolve("raft"),
+                config.raft(),
+                !isShared,
+                raftTls);
+        steps.started("raft", raft);
+        GroupEvents events = new GroupEvents(state, threads, onFatal);
+        RemoteCheckpoints checkpoints = new RemoteCheckpoints(base.channels, addresses);
+        metadata = new MetadataOpening(raft, base.identity, formation)
+                .open(
+                        base.tables,
+                        checkpoints,
+                        events,
+                        threads.blocking,
+                        threads.requests,
+                        image -> threads.timer.execute(() -> state.publish(image)));
+        base.nodeOperations.joined(formation.formation(), metadata, state);
+
+        gates = new ParentGates(state);
+        GroupHost engine = isShared ? steps.started("shared engine", sharedGroups(base, raft, raftTls, onFatal)) : raft;
+        partitions = new PartitionHost(
+                engine,
+                base.data.resolve("partitions"),
+                base.tables,
+                payloadReaders,
+                checkpoints,
+                events,
+                threads.blocking,
+                state::apiAddress,
+                System::currentTimeMillis,
+                threads.timer,
+                components(base, state, gates),
+                new PartitionSettings(
+                        config.segmentBytesMax(),
+                        Math.min(1 << 20, config.limits().batchBytesMax()),
+                        config.limits().partitionBytesInFlightMax(),
+                        config.limits().nodeBytesInFlightMax()));
+        Hibernation hibernation = new Hibernation(
+                activator -> new LocalReplicas(
+                        engine,
+                        partitions,
+                        base.identity,
+                        state,
+                        isShared ? Integer.MAX_VALUE : config.openMax(),
+                        activator),
+                state,
+                base.channels,
+                threads.openers,
+                threads.timer,
+                isShared ? Duration.ZERO : config.hibernateAfter());
+        events.deliverTo(hibernation);
+        MetadataFollower follower = new MetadataFollower(
+                metadata, config.initialNodes().keySet(), addresses, base.channels, threads.requests, threads.timer);
+        metadataClient = new MetadataClient(metadata, follower, state, base.channels, threads.timer);
+        reconciler = new ReplicaReconciler(
+                hibernation, metadata, metadataClient, self, state, config, threads.openers, threads.reconciler);
+        hibernation.restore();
+        raft.start();
+        base.nodeOperations.serve(hibernation);
+        opened = hibernation.openAgain();
+        follower.start();
+        steps.started("metadata follower", follower);
+    }
+
+    /** The address from the metadata. Before the node has metadata, the one from the configuration. */
+    private static String nodeAddress(NodeConfig config, ClusterState state, int node) {
+        String known = state.nodeAddress(node);
+        return known.isEmpty() ? config.initialNodes().getOrDefault(node, "") : known;
+    }
+
+    /** The engine that runs all partitions of this node in one loop. It uses the port of Ratis. */
+    private static SharedHost sharedGroups(
+            NodeFoundation base, RatisHost raft, @Nullable TransportTls tls, Consumer<String> onFatal)
+            throws IOException {
+        NodeConfig config = base.config;
+        SharedHost shared = new SharedHost(
+                MetadataImage.peer(base.identity.self()),
+                base.data.resolve("journal"),
+                JournalSettings.ofSize(config.journalBytes()),
+                Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
+                (channel, host, port) -> {
+                    if (tls != null) {
+                        tls.onOpened(channel, InetSocketAddress.createUnresolved(host, port));
+                    }
+                },
+                failure -> onFatal.accept("the journal of the partitions failed: " + failure.getMessage()
+                        + ". It is unknown which data reached the disk, so this process stops. The other"
+                        + " replicas have everything that was acknowledged"));
+        raft.serve(SharedHost.preamble(), shared::accept);
+        return shared;
+    }
+
+    private static PartitionComponents components(NodeFoundation base, ClusterState state, ParentGates gates) {
+        NodeThreads threads = base.threads;
+        return new PartitionComponents(
+                new QueueResources(
+                        new ImagePolicies(state, gates),
+                        new RecordCache(RECORD_CACHE_BYTES),
+                        threads.requests,
+                        Timer.of(threads.timer)),
+                new ConsumerGroupResources(new ImageTopics(state), threads.requests),
+                new ScheduleResources(
+                        threads.requests,
+                        System::currentTimeMillis,
+                        base.registry.histogram("holdfast.schedule.lateness.millis")::update));
+    }
+}

@@ -1,0 +1,84 @@
+package io.holdfast.node;
+
+import io.holdfast.node.admin.AdminServices;
+import io.holdfast.node.compaction.Compactor;
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.consumer.ConsumerGroupProgress;
+import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.KafkaServer;
+import io.holdfast.node.log.LogServices;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.monitor.MonitorServices;
+import io.holdfast.node.queue.GroupFigures;
+import io.holdfast.node.queue.QueueServices;
+import io.holdfast.node.request.Forwarder;
+import io.holdfast.node.request.Headers;
+import io.holdfast.node.request.MetadataRefresh;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.node.schedule.ScheduleServices;
+import io.holdfast.node.scrub.ScrubServices;
+import io.holdfast.node.security.UserOperations;
+import java.io.IOException;
+
+/** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
+final class NodeServices {
+    private final LogServices log;
+
+    NodeServices(NodeFoundation base, NodeGroups groups, ClusterState state, Steps steps) throws IOException {
+        NodeConfig config = base.config;
+        NodeThreads threads = base.threads;
+        NodeSecurity security =
+                steps.started("security", new NodeSecurity(config, state, base.tls, groups.metadataClient, threads));
+        security.protect(base.server);
+        GatewayOperations operations = new GatewayOperations(security.guard());
+        NodeMetrics metrics = new NodeMetrics(base.registry);
+        NodeGauges.register(base.registry, state, groups.partitions, base.disk, base.server);
+        NodeContext node = new NodeContext(
+                config,
+                state,
+                groups.metadataClient,
+                security.access(),
+                new Headers(state),
+                new Forwarder(state, base.channels, threads.timer, metrics),
+                metrics,
+                security.guard()
+                        .around(new MetadataRefresh(state, groups.metadataClient, threads.requests)
+                                .around(operations.remembering(base.server))),
+                threads.requests,
+                threads.timer);
+        log = new LogServices(node, base.disk::isNearlyFull);
+        AdminServices.add(node, log.appends(), groups.metadata, base.channels, base.disk);
+        UserOperations.add(node);
+        ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
+        steps.started("queue groups", new QueueServices(node, log, groups.gates, consumers));
+        GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
+        base.figures.register(backlogs);
+        ConsumerGroupServices consumerGroups = steps.started("consumer groups", new ConsumerGroupServices(node));
+        steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
+        steps.started("scrub", new ScrubServices(node, base.identity));
+        steps.started("compaction", new Compactor(state, config, base.registry));
+        steps.started("metric history", new MonitorServices(node, backlogs));
+        if (config.kafkaPort() > 0) {
+            steps.started(
+                    "kafka",
+                    new KafkaServer(
+                            node,
+                            operations,
+                            consumerGroups,
+                            security.authenticator(),
+                            base.server.userConnections(),
+                            base.requestMemory,
+                            base.tls == null ? null : base.tls.forGateways()));
+        }
+        if (base.http != null) {
+            base.http.serve(node, operations, security.authenticator(), security.sessions());
+        }
+    }
+
+    /** Refuses new writes from now on, so that clients send them to other nodes. */
+    void drain() {
+        log.drain();
+    }
+}
