@@ -45,6 +45,32 @@ class ArchitectureTest {
                 .check(classes);
     }
 
+    /** Only the start of a node chooses an engine, and gives it its settings and certificates. */
+    @Test
+    void shouldHideTheEnginesBehindOneInterface() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.holdfast.consensus.ratis..",
+                        "io.holdfast.consensus.engine..",
+                        "io.holdfast.node.config",
+                        "io.holdfast.node.tls")
+                .and()
+                .doNotHaveFullyQualifiedName("io.holdfast.node.NodeGroups")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.holdfast.consensus.ratis..", "io.holdfast.consensus.engine..")
+                .check(classes);
+    }
+
+    @Test
+    void shouldKeepGatewaysApart() {
+        slices().matching("io.holdfast.node.gateway.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .check(classes);
+    }
+
     @Test
     void shouldKeepKafkaInItsGateway() {
         noClasses()
