@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
  */
 class UnconfirmedMetadataIT extends HealthyCluster {
     private static final String TOPIC = "single";
+    private static final String SPREAD = "spread";
     private static int survivor;
+    /** The partition of {@link #SPREAD} that the surviving node has. */
+    private static int available;
 
     @BeforeAll
     static void start() throws IOException {
@@ -40,6 +43,11 @@ class UnconfirmedMetadataIT extends HealthyCluster {
                     .join();
         }
         survivor = cluster.leaderOf(client, TOPIC, 0);
+        client.topics().create(SPREAD, 6, 1);
+        available = IntStream.range(0, 6)
+                .filter(partition -> cluster.leaderOf(client, SPREAD, partition) == survivor)
+                .findFirst()
+                .orElseThrow();
         IntStream.rangeClosed(1, 3).filter(node -> node != survivor).forEach(cluster::stop);
     }
 
@@ -69,7 +77,13 @@ class UnconfirmedMetadataIT extends HealthyCluster {
         assertThat(read(client, ReaderSettings.builder(TOPIC).partition(0))).hasSize(1);
         assertThat(read(client, ReaderSettings.builder(TOPIC).mode(ReadMode.any())))
                 .hasSize(1);
-        assertThat(client.topics().list()).hasSize(1);
+        assertThat(client.topics().list()).hasSize(2);
+    }
+
+    @Test
+    void shouldReadOnePartitionWhileOthersHaveNoLeader() {
+        assertThat(read(client, ReaderSettings.builder(SPREAD).partition(available)))
+                .isEmpty();
     }
 
     private static void assertRefused(Consumer<HoldfastClient> request) {

@@ -1,9 +1,12 @@
 package io.holdfast.client;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -65,28 +68,28 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
                     "choose a partition from 0 to " + (partitions - 1) + ": topic '" + settings.topic() + "' has no "
                             + only);
         }
-        Position until = settings.until();
-        List<Long> ends = null;
-        if (until != null || !settings.follow()) {
-            ends = topics.offsets(
-                    IntStream.range(0, partitions).mapToObj(this::partition).toList(),
-                    until == null ? Position.latest() : until);
-        }
         KeyRanges known = routes.ranges(settings.topic());
         KeyRanges ranges = known.topicId() == topicId ? known : KeyRanges.of(List.of());
-        for (int p = 0; p < partitions; p++) {
-            // A new partition has no keys yet. It is found when it gets some.
-            boolean hasKeys =
-                    ranges.partitions().isEmpty() || ranges.partitions().contains(p);
-            boolean wanted = only == null ? ends != null || hasKeys : only == p;
-            if (wanted) {
-                streams.add(maker.make(settings, p, ends == null ? Long.MAX_VALUE : ends.get(p)));
+        List<Integer> wanted =
+                only == null ? IntStream.range(0, partitions).boxed().toList() : List.of(only);
+        if (hasEnd(settings)) {
+            List<Long> ends = topics.offsets(
+                    wanted.stream().map(this::partition).toList(),
+                    Objects.requireNonNullElse(settings.until(), Position.latest()));
+            for (int i = 0; i < wanted.size(); i++) {
+                streams.add(maker.make(settings, wanted.get(i), ends.get(i)));
             }
+        } else {
+            // A new partition has no keys yet. It is found when it gets some.
+            Set<Integer> withKeys = new HashSet<>(ranges.partitions());
+            wanted.stream()
+                    .filter(partition -> only != null || withKeys.isEmpty() || withKeys.contains(partition))
+                    .forEach(partition -> streams.add(maker.make(settings, partition, Long.MAX_VALUE)));
         }
         open.set(streams.size());
         boolean inOrder = only == null && settings.from() != Position.latest();
         streams.forEach(stream -> gates.add(stream, inOrder ? ranges.splitOff(stream.partition()) : null));
-        if (only == null && ends == null) {
+        if (only == null && !hasEnd(settings)) {
             routes.onChange(routesChanged);
             timer.execute(this::discover);
         }
@@ -97,10 +100,15 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
                 TimeUnit.SECONDS);
     }
 
+    private static boolean hasEnd(ReaderSettings settings) {
+        return settings.until() != null || !settings.follow();
+    }
+
     /** A reader without an end finds further partitions later. One with an end would finish without their records. */
     private static boolean needsAllPartitionsNow(ReaderSettings settings) {
-        boolean hasEnd = settings.until() != null || !settings.follow();
-        return hasEnd && settings.partition() == null && !settings.mode().equals(ReadMode.any());
+        return hasEnd(settings)
+                && settings.partition() == null
+                && !settings.mode().equals(ReadMode.any());
     }
 
     private TopicPartition partition(int partition) {
