@@ -11,11 +11,16 @@ cd "$here/.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-./mvnw -q -pl deploy -am package -DskipTests -Dspotless.check.skip=true
+# Containers run Linux, also on a Mac.
+case $(docker version --format '{{.Server.Arch}}') in
+  arm64) platform=linux-aarch64 ;;
+  *) platform=linux-x86_64 ;;
+esac
+./mvnw -q -pl deploy -am package -Dplatforms=$platform -DskipTests -Dspotless.check.skip=true
 mkdir "$work/context"
 # The archive has a single folder, whose name depends on the version.
 mkdir "$work/holdfast"
-tar -xzf "$(ls -t deploy/target/holdfast-*.tar.gz | head -n 1)" -C "$work/holdfast" --strip-components=1
+tar -xzf "$(ls -t deploy/target/holdfast-*-$platform.tar.gz | head -n 1)" -C "$work/holdfast" --strip-components=1
 tar -czf "$work/context/holdfast.tar.gz" -C "$work" holdfast
 
 base=${BASE:-}

@@ -36,6 +36,12 @@
         <tarfileset dir="${home}" prefix="${folder}" username="root" group="root" filemode="755"
           includes="holdfast,make-class-archive.sh"/>
       </tar>
+      <fail message="the archive for @{name} has more than 80 MB: look for new libraries in ${home}/lib">
+        <condition><and>
+          <not><equals arg1="@{name}" arg2="any"/></not>
+          <length file="${project.build.directory}/${folder}-@{name}.tar.gz" when="greater" length="80000000"/>
+        </and></condition>
+      </fail>
       <copy todir="${project.build.directory}/@{name}/deb">
         <fileset dir="${basedir}/deb"/>
         <filterset><filter token="architecture" value="@{debian}"/></filterset>
@@ -64,4 +70,15 @@
   <condition property="this.platform" value="macos-aarch64"><os family="mac" arch="aarch64"/></condition>
   <property name="this.platform" value="any"/>
   <target name="this"><antcall target="${this.platform}" inheritRefs="true"/></target>
+
+  <target name="try" description="Unpacks the archive of this platform, and runs its quickstart.">
+    <property name="unpacked" value="${project.build.directory}/unpacked"/>
+    <delete dir="${unpacked}"/>
+    <mkdir dir="${unpacked}"/>
+    <exec executable="tar" dir="${unpacked}" failonerror="true">
+      <arg value="-xzf"/><arg value="../holdfast-${project.version}-${this.platform}.tar.gz"/><arg value="--strip-components=1"/>
+    </exec>
+    <exec executable="${unpacked}/holdfast" dir="${unpacked}" failonerror="true" timeout="600000"><arg value="quickstart"/></exec>
+    <delete dir="${unpacked}"/>
+  </target>
 </project>

@@ -7,7 +7,7 @@
   <name>Holdfast deploy</name>
   <description>A tar.gz for the platform of the build; with -Pplatforms, one for each platform, and Debian packages.</description>
 
-  <properties><platforms>this</platforms></properties>
+  <properties><platforms>this</platforms><skipTests>false</skipTests></properties>
 
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-cli</artifactId></dependency>
@@ -31,6 +31,21 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>slow</id>
+      <build><plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+          <executions><execution>
+            <id>try</id><phase>verify</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target><ant antfile="${project.basedir}/platforms.xml" target="try"/></target>
+            </configuration>
+          </execution></executions>
+        </plugin>
+      </plugins></build>
+    </profile>
     <profile>
       <id>platforms</id>
       <properties><platforms>all</platforms></properties>
