@@ -17,6 +17,7 @@
     <module>client</module>
     <module>node</module>
     <module>testing</module>
+    <module>examples/java</module>
     <module>bench</module>
     <module>cli</module>
     <module>chaos-tests/s3-server</module>

@@ -27,6 +27,7 @@ class SnippetsTest {
         import io.holdfast.testing.*;
         import java.nio.file.Path;
         import java.time.*;
+        import java.util.List;
         import org.junit.jupiter.api.*;
         import org.junit.jupiter.api.extension.*;
 
