@@ -25,4 +25,14 @@
       <resource><directory>src/main/resources</directory><excludes><exclude>holdfast-version.properties</exclude></excludes></resource>
     </resources>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!launcher</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testing</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

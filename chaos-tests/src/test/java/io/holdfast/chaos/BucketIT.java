@@ -8,6 +8,7 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
+import io.holdfast.testing.EmbeddedNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,9 +31,9 @@ class BucketIT {
     @Test
     void shouldComeBackOutOfABucket(@TempDir Path temporary) throws Exception {
         try (S3Server server = S3Server.start(temporary, BUCKET);
-                EmbeddedCluster cluster = EmbeddedCluster.start(1, List.of());
-                HoldfastClient client = cluster.connect()) {
-            address = cluster.address(1);
+                EmbeddedNode node = EmbeddedNode.start();
+                HoldfastClient client = node.connect()) {
+            address = node.address();
             endpoint = server.endpoint().toString();
             client.topics().create("events", 2, 1);
             produce(client, 0, 2_000);
@@ -50,7 +51,6 @@ class BucketIT {
             assertThat(client.schedules().list("back", "", 10).totalRecords()).isEqualTo(1);
             shouldFindDamage(server);
             shouldRefuse(server);
-            cluster.passed();
         }
     }
 

@@ -16,6 +16,7 @@ import io.holdfast.cli.Main;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.testing.HoldfastExtension;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -28,34 +29,23 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What thin clients rely on: stock gRPC in another language, reflection, health. */
 class ExamplesIT {
-    private static EmbeddedCluster cluster;
+    @RegisterExtension
+    static final HoldfastExtension HOLDFAST = new HoldfastExtension();
 
     @TempDir
     Path stubs;
-
-    @BeforeAll
-    static void start() throws Exception {
-        cluster = EmbeddedCluster.start(1, List.of());
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.passed();
-        cluster.close();
-    }
 
     @Test
     void shouldProduceAndConsumeFromPython() throws Exception {
         String python = python();
 
-        Output hello = run(List.of(python, example("python/hello.py"), cluster.address(1)), stubs.toString());
+        Output hello = run(List.of(python, example("python/hello.py"), HOLDFAST.address()), stubs.toString());
 
         assertThat(hello.code).as(hello.text).isZero();
         assertThat(hello.text.lines()).hasSize(10).first().isEqualTo("0 greeting hello 0");
@@ -67,7 +57,7 @@ class ExamplesIT {
         publishJobs("python-jobs");
 
         Output worker = run(
-                List.of(python, example("python/worker.py"), cluster.address(1), "python-jobs", "mail"),
+                List.of(python, example("python/worker.py"), HOLDFAST.address(), "python-jobs", "mail"),
                 stubs.toString());
 
         checkWorker(worker, "python-jobs");
@@ -81,7 +71,7 @@ class ExamplesIT {
                 "needs node, and npm install in examples/node");
         publishJobs("node-jobs");
 
-        Output worker = run(List.of("node", example("node/worker.js"), cluster.address(1), "node-jobs", "mail"), null);
+        Output worker = run(List.of("node", example("node/worker.js"), HOLDFAST.address(), "node-jobs", "mail"), null);
 
         checkWorker(worker, "node-jobs");
     }
@@ -122,14 +112,14 @@ class ExamplesIT {
                 List.of(
                         python,
                         example("python/consumer_group_worker.py"),
-                        cluster.address(1),
+                        HOLDFAST.address(),
                         "python-events",
                         "audit"),
                 stubs.toString());
 
         assertThat(worker.code).as(worker.text).isZero();
         assertThat(worker.text.lines()).containsExactly("0 0 one", "0 1 bad", "0 2 two");
-        try (HoldfastClient client = cluster.connect()) {
+        try (HoldfastClient client = HoldfastClient.connect(HOLDFAST.address())) {
             assertThat(client.consumerGroups()
                             .describe("audit")
                             .partitions()
@@ -140,7 +130,7 @@ class ExamplesIT {
     }
 
     private static void publishJobs(String topic) {
-        try (HoldfastClient client = cluster.connect()) {
+        try (HoldfastClient client = HoldfastClient.connect(HOLDFAST.address())) {
             client.topics().create(topic, 1, 1);
             try (Producer producer = client.newProducer()) {
                 for (String job : List.of("one", "bad", "two")) {
@@ -153,7 +143,7 @@ class ExamplesIT {
     private static void checkWorker(Output worker, String topic) {
         assertThat(worker.code).as(worker.text).isZero();
         assertThat(worker.text.lines()).containsExactly("done 0 0 one", "rejected 0 1 bad", "done 0 2 two");
-        try (HoldfastClient client = cluster.connect()) {
+        try (HoldfastClient client = HoldfastClient.connect(HOLDFAST.address())) {
             TestCluster.await(
                     "the dead letter",
                     TestCluster.PATIENCE,
@@ -184,7 +174,7 @@ class ExamplesIT {
 
     @Test
     void shouldCommitWhatAConsumerGroupsMemberPrintsAndNothingElse() {
-        String address = cluster.address(1);
+        String address = HOLDFAST.address();
         publishJobs("cli-events");
 
         assertThat(printed("consume", "-a", address, "cli-events", "--group", "cli", "-n", "2"))
@@ -205,7 +195,7 @@ class ExamplesIT {
 
     @Test
     void shouldWorkOffAQueueFromTheCommandLine() {
-        String address = cluster.address(1);
+        String address = HOLDFAST.address();
         publishJobs("cli-jobs");
         assertThat(Main.execute("queue", "create", "-a", address, "cli-jobs", "mail", "--failures-max", "1"))
                 .isZero();
@@ -218,7 +208,7 @@ class ExamplesIT {
                 .isEqualTo(1);
         assertThat(Main.execute("queue", "nack", "-a", address, "cli-jobs", "mail", lease, "--reason", "why"))
                 .isZero();
-        try (HoldfastClient client = cluster.connect()) {
+        try (HoldfastClient client = HoldfastClient.connect(HOLDFAST.address())) {
             TestCluster.await(
                     "the dead letter",
                     TestCluster.PATIENCE,
@@ -248,7 +238,7 @@ class ExamplesIT {
 
     @Test
     void shouldMeasureARunningClusterFromTheCommandLine() throws Exception {
-        String address = cluster.address(1);
+        String address = HOLDFAST.address();
         Path json = stubs.resolve("e2e.json");
         Path plot = stubs.resolve("e2e.svg");
         int exit = Main.execute(
@@ -284,7 +274,7 @@ class ExamplesIT {
     @Test
     void shouldDescribeItselfThroughReflection() throws Exception {
         ManagedChannel channel =
-                NettyChannelBuilder.forTarget(cluster.address(1)).usePlaintext().build();
+                NettyChannelBuilder.forTarget(HOLDFAST.address()).usePlaintext().build();
         try {
             BlockingQueue<ServerReflectionResponse> answers = new ArrayBlockingQueue<>(4);
             StreamObserver<ServerReflectionRequest> questions = ServerReflectionGrpc.newStub(channel)

@@ -1,0 +1,118 @@
+package io.holdfast.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.testing.EmbeddedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of the guides in their order, on one node. A new command must either run here or be named in {@link #ELSEWHERE}. */
+class DocumentedTasksTest {
+    /** Commands in sentences and tables. One or two words are only the name of a command. */
+    private static final Pattern INLINE = Pattern.compile("`(holdfast [^` ]+ [^` ]+ [^`]+)`");
+
+    /** Commands that need more than one node without certificates. Other tests run them with their own arguments. */
+    private static final Pattern ELSEWHERE = Pattern.compile(String.join(
+            "|",
+            "node (cordon|drain|uncordon|remove|replace)|--replicas", // NodeChangesIT
+            "certificate create|--certificates|context add|--secure", // SecuredClusterIT, SecuringIT
+            "s3://", // BucketIT
+            "holdfast doctor", // DoctorIT; its result depends on the machine
+            "holdfast (up|down)\\b", // they start and stop processes
+            "--password-prompt", // needs a terminal
+            "LEASE|TOPIC|\\.\\.\\.")); // placeholders
+
+    private final Instant beforeTheBackups = Instant.now();
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void shouldRunTheCommandsOfTheGuide() throws Exception {
+        assertThat(run("guide.md", "topic create notes")).isGreaterThan(10);
+    }
+
+    @Test
+    void shouldRunTheCommandsForOperators() throws Exception {
+        assertThat(run("operating.md", "queue create orders billing")).isGreaterThan(25);
+    }
+
+    @Test
+    void shouldRunTheCommandsForUsersAndPermissions() throws Exception {
+        assertThat(run("security.md", "topic create invoices")).isGreaterThan(8);
+    }
+
+    /** @return the number of commands that have run */
+    private int run(String page, String preparation) throws Exception {
+        List<String> commands = commands(page);
+        try (EmbeddedNode node = EmbeddedNode.start()) {
+            for (String command : List.of(
+                    "holdfast topic create orders",
+                    "seq 20 | holdfast produce orders",
+                    "holdfast consume orders --group audit -n 1",
+                    "holdfast " + preparation)) {
+                run(command, node);
+            }
+            for (String command : commands) {
+                run(command, node);
+                if (command.contains("--partitions")) {
+                    awaitSplit(node);
+                }
+            }
+        }
+        return commands.size();
+    }
+
+    /** A backup is refused until the new partition has its keys. */
+    private static void awaitSplit(EmbeddedNode node) throws InterruptedException {
+        try (HoldfastClient client = node.connect()) {
+            while (client.topics().partitions("orders").stream()
+                    .noneMatch(one -> one.keys().split() != null)) {
+                Thread.sleep(20);
+            }
+        }
+    }
+
+    private static List<String> commands(String page) throws IOException {
+        List<String> commands = new ArrayList<>();
+        for (String line : Files.readAllLines(Path.of("..", "docs", page))) {
+            if (line.startsWith("    ") && ShellLine.isCommand(line)) {
+                commands.add(line);
+            }
+            INLINE.matcher(line).results().forEach(found -> commands.add(found.group(1)));
+        }
+        commands.removeIf(
+                command -> ELSEWHERE.matcher(command.replaceFirst("#.*", "")).find());
+        return commands;
+    }
+
+    private void run(String line, EmbeddedNode node) throws IOException {
+        Path settings = folder.resolve("cluster.yaml");
+        ShellLine command = ShellLine.of(line.replace("cluster.yaml", settings.toString())
+                .replace("/backups", folder.toString())
+                .replaceFirst("--at \\S+", "--at " + beforeTheBackups)
+                .replace("--partitions 32", "--partitions 2") // for speed
+                .replace("queue purge", "queue purge --yes")
+                .replace(" --follow", ""));
+        if (line.contains("backup list") || line.contains("backup verify")) {
+            command.run();
+        } else if (line.contains("backup restore")) {
+            try (EmbeddedNode empty = EmbeddedNode.start()) {
+                command.with("--address", empty.address()).run();
+            }
+        } else if (line.contains("> cluster.yaml")) {
+            Files.writeString(
+                    settings, command.with("--address", node.address()).run());
+        } else {
+            command.with("--address", node.address()).run(line.contains("# no:") ? 1 : 0);
+        }
+    }
+}
