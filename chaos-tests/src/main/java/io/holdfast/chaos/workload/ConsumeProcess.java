@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** A process of {@code holdfast consume}, and the lines that it printed. One thread. */
 final class ConsumeProcess implements AutoCloseable {
@@ -63,14 +64,20 @@ final class ConsumeProcess implements AutoCloseable {
     }
 
     /** Waits until the process has printed something, has ended, or the time is over. */
-    void awaitOutput(long msMax) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(msMax);
-        while (Files.size(file) == 0 && process.isAlive() && System.nanoTime() < deadline) {
+    void awaitOutput(BooleanSupplier isOver) throws IOException {
+        while (Files.size(file) == 0 && process.isAlive() && !isOver.getAsBoolean()) {
             Workload.pause(LOOK_MS);
         }
     }
 
     /** Waits until the process has ended, or the time is over. */
+    void awaitEnd(BooleanSupplier isOver) {
+        while (process.isAlive() && !isOver.getAsBoolean()) {
+            Workload.pause(LOOK_MS);
+        }
+    }
+
+    /** The same with a fixed time. Returns whether the process has ended. */
     boolean awaitEnd(long msMax) {
         try {
             return process.waitFor(msMax, TimeUnit.MILLISECONDS);
@@ -90,11 +97,10 @@ final class ConsumeProcess implements AutoCloseable {
      * Reads this many bytes from the pipe, or fewer if the process ends or the time is over. Then closes the pipe. Before that, it suspends
      * the process and empties the pipe.
      */
-    void readSome(int bytes, long msMax) throws IOException {
+    void readSome(int bytes, BooleanSupplier isOver) throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(msMax);
         InputStream pipe = process.getInputStream();
-        while (read.size() < bytes && process.isAlive() && System.nanoTime() < deadline) {
+        while (read.size() < bytes && process.isAlive() && !isOver.getAsBoolean()) {
             read.write(pipe.readNBytes(pipe.available()));
             Workload.pause(LOOK_MS);
         }

@@ -30,7 +30,6 @@ public final class PrintedWorkload extends Workload {
     private static final long PRODUCER_PAUSE_MS = 4;
     private static final long GONE_MS = 6_000;
     private static final int FAILURES_MAX = 1_000;
-    private static final long OUTPUT_MS_MAX = 20_000;
     private static final int READ_BYTES_MAX = 4_000;
     private static final Duration FINAL_PATIENCE = Duration.ofMinutes(4);
 
@@ -117,7 +116,10 @@ public final class PrintedWorkload extends Workload {
         return all;
     }
 
-    /** Starts a process, waits some seconds while it prints, and ends it. */
+    /**
+     * Starts a process, waits some seconds while it prints, and ends it. Its start has no time limit, because it takes tens of seconds while
+     * the workloads fill a small machine.
+     */
     private void runAndEnd(Random random) {
         Path file = folder.resolve("printed-" + nextFile.incrementAndGet());
         int way = random.nextInt(4);
@@ -126,16 +128,16 @@ public final class PrintedWorkload extends Workload {
                 : ConsumeProcess.toPipe(file, arguments("--follow"))) {
             switch (way) {
                 case 0, 1 -> { // killed when this is over
-                    process.awaitOutput(OUTPUT_MS_MAX / 2);
+                    process.awaitOutput(this::isStopping);
                     pause(random.nextInt(3_000));
                 }
                 case 2 -> {
-                    process.readSome(random.nextInt(READ_BYTES_MAX), OUTPUT_MS_MAX);
-                    process.awaitEnd(OUTPUT_MS_MAX);
+                    process.readSome(random.nextInt(READ_BYTES_MAX), this::isStopping);
+                    process.awaitEnd(this::isStopping);
                 }
                 default -> {
                     process.readNothing();
-                    process.awaitEnd(OUTPUT_MS_MAX);
+                    process.awaitEnd(this::isStopping);
                 }
             }
             process.close();
@@ -148,9 +150,7 @@ public final class PrintedWorkload extends Workload {
     /** One more process prints the remaining records. */
     @Override
     public void readAll() {
-        if (printed.isEmpty()) {
-            throw new IllegalStateException("no result: no process of " + kind.topic + " printed anything");
-        }
+        boolean printedUnderFaults = !printed.isEmpty();
         long deadline = System.nanoTime() + FINAL_PATIENCE.toNanos();
         while (!isEmpty() && System.nanoTime() < deadline) {
             Path file = folder.resolve("printed-" + nextFile.incrementAndGet());
@@ -166,6 +166,9 @@ public final class PrintedWorkload extends Workload {
         long process = history().newProcess();
         history().invoke(process, "drain", null);
         history().complete(process, Type.OK, "drain", List.copyOf(printed));
+        if (!printedUnderFaults) { // only now: without the drain, the checker would report all records as lost
+            throw new IllegalStateException("no result: no process of " + kind.topic + " printed during the faults");
+        }
     }
 
     private boolean isEmpty() {

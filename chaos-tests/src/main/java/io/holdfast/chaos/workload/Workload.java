@@ -218,6 +218,11 @@ public abstract class Workload implements AutoCloseable {
         }
     }
 
+    /** Whether the clients should end. */
+    final boolean isStopping() {
+        return stopping;
+    }
+
     /** Stops the clients and waits until they have ended. */
     public final void stop() {
         stopping = true;
