@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** How long a partition accepts no writes after its leader is killed. */
 class FailoverGapIT {
@@ -21,6 +23,7 @@ class FailoverGapIT {
 
     @Test
     @Tag("slow")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // each kill is followed by the start of a node
     void shouldGoOnWithinASecondOfALeadersDeath() throws Exception {
         List<Double> gaps = measure(20);
         assertThat(gaps.get(gaps.size() / 2)).as("median of %s", gaps).isLessThan(1_000);
