@@ -28,6 +28,8 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -216,19 +218,40 @@ class KafkaAdminIT extends KafkaCluster {
                 .get();
     }
 
+    /** Records that MirrorMaker has copied are older than their appends, and their times need not be in order. */
     @Test
-    void shouldFindTheNewestRecord() throws Exception {
+    void shouldFindRecordsByTheTimesThatProducersGave() throws Exception {
         client.topics().create("dated", 1, 3);
         TopicPartition partition = new TopicPartition("dated", 0);
         assertThat(offset(partition, OffsetSpec.maxTimestamp()).offset()).isEqualTo(-1);
-        long before = System.currentTimeMillis();
-        send("dated", 5);
-        ListOffsetsResultInfo newest = offset(partition, OffsetSpec.maxTimestamp());
-        assertThat(newest.offset()).isEqualTo(4);
-        assertThat(newest.timestamp()).isGreaterThanOrEqualTo(before);
-        assertThat(offset(partition, OffsetSpec.forTimestamp(newest.timestamp() + 60_000))
-                        .offset())
-                .isEqualTo(-1);
+        try (KafkaProducer<String, String> producer =
+                producer(Map.of("compression.type", "lz4", "linger.ms", 60_000))) {
+            for (long[] batch : new long[][] {{100, 300}, {200, 900, 400}, {900, 500}}) {
+                for (long time : batch) {
+                    producer.send(new ProducerRecord<>("dated", 0, time, "key", "value"));
+                }
+                producer.flush();
+            }
+        }
+        assertThat(find(partition, OffsetSpec.forTimestamp(0))).containsExactly(0L, 100L);
+        assertThat(find(partition, OffsetSpec.forTimestamp(101))).containsExactly(1L, 300L);
+        assertThat(find(partition, OffsetSpec.forTimestamp(301))).containsExactly(3L, 900L);
+        assertThat(find(partition, OffsetSpec.forTimestamp(901))).containsExactly(-1L, -1L);
+        assertThat(find(partition, OffsetSpec.forTimestamp(Long.MAX_VALUE))).containsExactly(-1L, -1L);
+        assertThat(find(partition, OffsetSpec.maxTimestamp())).containsExactly(3L, 900L);
+
+        admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(4)))
+                .all()
+                .get();
+
+        assertThat(find(partition, OffsetSpec.forTimestamp(301))).containsExactly(4L, 400L);
+        assertThat(find(partition, OffsetSpec.maxTimestamp())).containsExactly(5L, 900L);
+    }
+
+    /** The offset and the time of a record. */
+    private static List<Long> find(TopicPartition partition, OffsetSpec at) throws Exception {
+        ListOffsetsResultInfo found = offset(partition, at);
+        return List.of(found.offset(), found.timestamp());
     }
 
     private static org.apache.kafka.clients.admin.ConsumerGroupDescription describe(String group) {

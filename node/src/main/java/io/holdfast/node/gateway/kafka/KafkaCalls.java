@@ -65,7 +65,8 @@ final class KafkaCalls {
     private final KafkaAcls acls;
     private final KafkaPasswords passwords;
     private final KafkaQuotas quotas;
-    private final KafkaReads reads;
+    private final KafkaFetch fetches;
+    private final KafkaOffsetLookup lookups;
     private final KafkaGroups groups;
     private final KafkaMembers members;
     private final KafkaShareGroups shareGroups;
@@ -88,7 +89,8 @@ final class KafkaCalls {
         this.acls = new KafkaAcls(operations);
         this.passwords = new KafkaPasswords(node, operations);
         this.quotas = new KafkaQuotas(node, operations);
-        this.reads = new KafkaReads(node, operations);
+        this.fetches = new KafkaFetch(node, operations);
+        this.lookups = new KafkaOffsetLookup(node, operations);
         this.groups = groups;
         this.members = new KafkaMembers(node, coordinated);
         this.groupViews = new KafkaGroupViews(node, groups, members, coordinated, permissions);
@@ -103,8 +105,8 @@ final class KafkaCalls {
         short version = request.version();
         return switch (request.api()) {
             case PRODUCE -> from.produce().produce((ProduceRequestData) request.body());
-            case FETCH -> reads.fetch(from.context(), (FetchRequestData) request.body(), version);
-            case LIST_OFFSETS -> reads.listOffsets(from.context(), (ListOffsetsRequestData) request.body());
+            case FETCH -> fetches.fetch(from.context(), (FetchRequestData) request.body(), version);
+            case LIST_OFFSETS -> lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body());
             case METADATA -> metadata.describe(from.context(), (MetadataRequestData) request.body(), version);
             case DESCRIBE_CLUSTER ->
                 CompletableFuture.completedFuture(

@@ -250,7 +250,7 @@ final class KafkaTopics {
                 .build();
         DeleteRecordsPartitionResult result =
                 new DeleteRecordsPartitionResult().setPartitionIndex(asked.partitionIndex());
-        CompletableFuture<Long> before = KafkaReads.end(operations, context, partition)
+        CompletableFuture<Long> before = KafkaOffsetLookup.end(operations, context, partition)
                 .thenApply(end -> {
                     if (asked.offset() > end) {
                         throw Refusal.of(
