@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection. Requests begin in the order in which they came, and are answered in this order. Most do not wait
- * for the ones before: see {@link RequestOrder}. The connection is not read while much is unanswered.
+ * A client's connection. Requests are answered in the order in which they came. {@link RequestOrder} decides when
+ * each one begins. The connection is not read while much is unanswered.
  */
 final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
