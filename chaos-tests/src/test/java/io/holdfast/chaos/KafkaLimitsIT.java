@@ -34,6 +34,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -203,13 +204,7 @@ class KafkaLimitsIT extends KafkaCluster {
     @Test
     void shouldStoreRecordsThatArrivedBeforeTheirConnectionClosed() throws Exception {
         client.topics().create("unconfirmed", 1, 1);
-        ProduceRequestData produce = new ProduceRequestData().setAcks((short) 0);
-        produce.topicData()
-                .add(new TopicProduceData()
-                        .setName("unconfirmed")
-                        .setPartitionData(List.of(new PartitionProduceData()
-                                .setRecords(MemoryRecords.withRecords(
-                                        Compression.NONE, new SimpleRecord(1, new byte[] {1}))))));
+        ProduceRequestData produce = produceRequest("unconfirmed", batch()).setAcks((short) 0);
         for (int connection = 0; connection < 10; connection++) {
             try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
                 socket.send(VERSION, Collections.nCopies(50, produce).toArray(ProduceRequestData[]::new));
@@ -219,6 +214,47 @@ class KafkaLimitsIT extends KafkaCluster {
                 "all records",
                 TestCluster.PATIENCE,
                 () -> client.topics().offsets("unconfirmed", Position.latest()).equals(List.of(500L)));
+    }
+
+    private static ByteBuffer batch() {
+        return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[] {1}))
+                .buffer();
+    }
+
+    private static ProduceRequestData produceRequest(String topic, ByteBuffer batch) {
+        ProduceRequestData produce = new ProduceRequestData().setAcks((short) -1);
+        produce.topicData()
+                .add(new TopicProduceData()
+                        .setName(topic)
+                        .setPartitionData(
+                                List.of(new PartitionProduceData().setRecords(MemoryRecords.readableRecords(batch)))));
+        return produce;
+    }
+
+    /** Producers repeat a batch after CORRUPT_MESSAGE, until they time out. */
+    @Test
+    void shouldAskForABatchAgainOnlyIfItWasDamagedOnTheWay() throws Exception {
+        client.topics().create("checked", 1, 1);
+        int recordLengthAt = RecordBatch.HEADER_BYTES;
+        ByteBuffer damaged = batch().put(recordLengthAt, (byte) 100);
+        assertThat(produceError("checked", damaged)).isEqualTo(Errors.CORRUPT_MESSAGE);
+
+        RecordBatch.assign(damaged, RecordBatch.NO_PRODUCER, 0, 0); // computes the checksum
+        assertThat(produceError("checked", damaged)).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(client.topics().offsets("checked", Position.latest())).containsExactly(0L);
+    }
+
+    private static Errors produceError(String topic, ByteBuffer batch) throws IOException {
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, produceRequest(topic, batch));
+            return Errors.forCode(socket.receive(VERSION, new ProduceResponseData())
+                    .responses()
+                    .iterator()
+                    .next()
+                    .partitionResponses()
+                    .get(0)
+                    .errorCode());
+        }
     }
 
     /** The client then asks again, in the newest version that the response names. */

@@ -154,6 +154,11 @@ public final class RecordBatch {
         return (int) crc.getValue();
     }
 
+    /** Whether the bytes are a batch of this format that was changed after its checksum was computed. */
+    public boolean hasWrongChecksum() {
+        return bytes.remaining() >= HEADER_BYTES && bytes.get(MAGIC_AT) == MAGIC && computeCrc(bytes) != crc();
+    }
+
     /**
      * Checks a batch that is to be appended: like {@link #verify}, and no record may be missing.
      *
@@ -185,7 +190,7 @@ public final class RecordBatch {
         if (bytes.get(MAGIC_AT) != MAGIC) {
             throw new InvalidBatchException("batch format " + bytes.get(MAGIC_AT) + " is not " + MAGIC);
         }
-        if (computeCrc(bytes) != crc()) {
+        if (hasWrongChecksum()) {
             throw new InvalidBatchException("batch does not match its checksum: it was damaged on the way");
         }
         int attributes = bytes.getShort(ATTRIBUTES_AT);

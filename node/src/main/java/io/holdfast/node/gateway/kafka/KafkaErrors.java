@@ -2,8 +2,11 @@ package io.holdfast.node.gateway.kafka;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
+import java.nio.ByteBuffer;
 
 /** Says refusals with Kafka's codes. */
 final class KafkaErrors {
@@ -61,6 +64,7 @@ final class KafkaErrors {
     private static final short INVALID_PRODUCER_EPOCH = 47;
     private static final short KAFKA_STORAGE_ERROR = 56;
     private static final short UNKNOWN_PRODUCER_ID = 59;
+    private static final short INVALID_RECORD = 87;
 
     private KafkaErrors() {}
 
@@ -105,6 +109,12 @@ final class KafkaErrors {
         };
     }
 
+    /** For a batch that was refused. A producer sends it again if it was damaged on the way, and not if it is invalid. */
+    static short ofBatch(ItemError error, ByteBuffer batch) {
+        short code = of(error.getReason(), error.getOutcome());
+        return code == INVALID_RECORD && new RecordBatch(batch).hasWrongChecksum() ? CORRUPT_MESSAGE : code;
+    }
+
     /** A client repeats a write after the codes 19 and 20, and knows that it may have been stored after 20. */
     static short of(ErrorReason reason, WriteOutcome outcome) {
         return switch (reason) {
@@ -117,7 +127,7 @@ final class KafkaErrors {
             case ERROR_REASON_UNKNOWN_PRODUCER -> UNKNOWN_PRODUCER_ID;
             case ERROR_REASON_PRODUCER_FENCED -> INVALID_PRODUCER_EPOCH;
             case ERROR_REASON_RECORD_TOO_LARGE -> MESSAGE_TOO_LARGE;
-            case ERROR_REASON_INVALID_BATCH -> CORRUPT_MESSAGE;
+            case ERROR_REASON_INVALID_BATCH -> INVALID_RECORD;
             case ERROR_REASON_INVALID_REQUEST -> INVALID_REQUEST;
             case ERROR_REASON_DATA_DAMAGED, ERROR_REASON_DISK_FULL -> KAFKA_STORAGE_ERROR;
             case ERROR_REASON_GROUP_NOT_FOUND -> GROUP_ID_NOT_FOUND;

@@ -95,7 +95,7 @@ final class KafkaProduce {
             int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
             ByteBuffer batch = all.slice(all.position(), taken);
             all.position(all.position() + taken);
-            result = result.thenCombine(send(target, batch), KafkaProduce::add);
+            result = result.thenCombine(send(target, batch), (before, next) -> add(before, batch, next));
         }
         return result;
     }
@@ -128,10 +128,10 @@ final class KafkaProduce {
         return open;
     }
 
-    private static PartitionProduceResponse add(PartitionProduceResponse before, PublishStreamResponse next) {
+    private static PartitionProduceResponse add(
+            PartitionProduceResponse before, ByteBuffer batch, PublishStreamResponse next) {
         if (next.hasError()) {
-            return before.setErrorCode(KafkaErrors.of(
-                            next.getError().getReason(), next.getError().getOutcome()))
+            return before.setErrorCode(KafkaErrors.ofBatch(next.getError(), batch))
                     .setErrorMessage(next.getError().getMessage())
                     .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch
         }
