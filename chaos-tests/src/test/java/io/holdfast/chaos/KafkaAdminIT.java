@@ -8,6 +8,9 @@ import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.Position;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.node.metadata.SystemTopics;
+import io.holdfast.v1.ListTopicsRequest;
+import io.holdfast.v1.TopicServiceGrpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -33,6 +37,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -104,6 +109,36 @@ class KafkaAdminIT extends KafkaCluster {
                         .singleElement()
                         .satisfies(folder -> assertThat(folder.replicaInfos())
                                 .containsKeys(new TopicPartition("measured", 0), new TopicPartition("measured", 1))));
+    }
+
+    @Test
+    void shouldDescribeTopicsInPages() throws Exception {
+        client.topics().create("paged-a", 3, 3);
+        client.topics().create("paged-b", 1, 3);
+        client.topics().create("paged-c", 2, 3);
+        for (int node = 1; node <= 3; node++) { // the admin client asks any node
+            TopicServiceGrpc.newBlockingStub(cluster.channel(node))
+                    .listTopics(
+                            ListTopicsRequest.newBuilder().setLinearizable(true).build());
+        }
+        var found = admin.describeTopics(
+                        List.of("paged-c", "paged-a", "paged-absent", "paged-b"),
+                        new DescribeTopicsOptions().partitionSizeLimitPerResponse(2))
+                .topicNameValues();
+        assertThat(found.get("paged-a").get().partitions())
+                .extracting(TopicPartitionInfo::partition)
+                .containsExactly(0, 1, 2);
+        assertThat(found.get("paged-b").get().partitions()).hasSize(1);
+        assertThat(found.get("paged-c").get().partitions())
+                .hasSize(2)
+                .as("only DescribeTopicPartitions has this field")
+                .allSatisfy(partition -> assertThat(partition.elr()).isEmpty());
+        assertThatThrownBy(found.get("paged-absent")::get).hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
+
+        assertThat(admin.listConfigResources().all().get())
+                .contains(topic("paged-a"), new ConfigResource(ConfigResource.Type.BROKER, "3"))
+                .noneMatch(one -> SystemTopics.isSystem(one.name()));
+        assertThat(admin.listPartitionReassignments().reassignments().get()).isEmpty();
     }
 
     @Test

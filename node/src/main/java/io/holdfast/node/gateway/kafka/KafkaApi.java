@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -31,8 +32,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -83,6 +86,7 @@ enum KafkaApi {
     CREATE_PARTITIONS(37, 0, 3, 2, CreatePartitionsRequestData::new),
     DELETE_GROUPS(42, 0, 3, 2, DeleteGroupsRequestData::new),
     INCREMENTAL_ALTER_CONFIGS(44, 0, 1, 1, IncrementalAlterConfigsRequestData::new),
+    LIST_PARTITION_REASSIGNMENTS(46, 0, 0, 0, ListPartitionReassignmentsRequestData::new),
     OFFSET_DELETE(47, 0, 0, Short.MAX_VALUE, OffsetDeleteRequestData::new),
     DESCRIBE_CLIENT_QUOTAS(48, 0, 1, 1, DescribeClientQuotasRequestData::new),
     ALTER_CLIENT_QUOTAS(49, 0, 1, 1, AlterClientQuotasRequestData::new),
@@ -91,6 +95,8 @@ enum KafkaApi {
     DESCRIBE_CLUSTER(60, 0, 2, 0, DescribeClusterRequestData::new),
     CONSUMER_GROUP_HEARTBEAT(68, 0, 1, 0, ConsumerGroupHeartbeatRequestData::new),
     CONSUMER_GROUP_DESCRIBE(69, 0, 1, 0, ConsumerGroupDescribeRequestData::new),
+    LIST_CONFIG_RESOURCES(74, 0, 1, 0, ListConfigResourcesRequestData::new),
+    DESCRIBE_TOPIC_PARTITIONS(75, 0, 0, 0, DescribeTopicPartitionsRequestData::new),
     SHARE_GROUP_HEARTBEAT(76, 1, 1, 0, ShareGroupHeartbeatRequestData::new),
     SHARE_GROUP_DESCRIBE(77, 1, 1, 0, ShareGroupDescribeRequestData::new),
     SHARE_FETCH(78, 1, 2, 0, ShareFetchRequestData::new),

@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -39,8 +40,10 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -61,6 +64,7 @@ final class KafkaCalls {
     private final GatewayOperations operations;
     private final KafkaTopics topics;
     private final KafkaMetadata metadata;
+    private final KafkaReplicas replicas;
     private final KafkaConfigs configs;
     private final KafkaAcls acls;
     private final KafkaPasswords passwords;
@@ -84,7 +88,8 @@ final class KafkaCalls {
         KafkaPermissions permissions = new KafkaPermissions(node.access());
         this.operations = operations;
         this.topics = new KafkaTopics(node, operations);
-        this.metadata = new KafkaMetadata(node, operations, topics, permissions);
+        this.metadata = new KafkaMetadata(node, topics, permissions);
+        this.replicas = new KafkaReplicas(node, operations);
         this.configs = new KafkaConfigs(node, operations);
         this.acls = new KafkaAcls(operations);
         this.passwords = new KafkaPasswords(node, operations);
@@ -111,13 +116,21 @@ final class KafkaCalls {
             case DESCRIBE_CLUSTER ->
                 CompletableFuture.completedFuture(
                         metadata.describeCluster(from.context(), (DescribeClusterRequestData) request.body()));
+            case DESCRIBE_TOPIC_PARTITIONS ->
+                CompletableFuture.completedFuture(
+                        metadata.describePage(from.context(), (DescribeTopicPartitionsRequestData) request.body()));
             case DESCRIBE_LOG_DIRS ->
-                metadata.describeLogDirs(from.context(), (DescribeLogDirsRequestData) request.body());
+                replicas.describeLogDirs(from.context(), (DescribeLogDirsRequestData) request.body());
+            case LIST_PARTITION_REASSIGNMENTS ->
+                CompletableFuture.completedFuture(
+                        replicas.listMoves(from.context(), (ListPartitionReassignmentsRequestData) request.body()));
             case CREATE_TOPICS -> topics.create(from.context(), (CreateTopicsRequestData) request.body());
             case DELETE_TOPICS -> topics.delete(from.context(), (DeleteTopicsRequestData) request.body(), version);
             case CREATE_PARTITIONS ->
                 topics.addPartitions(from.context(), (CreatePartitionsRequestData) request.body());
             case DELETE_RECORDS -> topics.deleteRecords(from.context(), (DeleteRecordsRequestData) request.body());
+            case LIST_CONFIG_RESOURCES ->
+                configs.list(from.context(), (ListConfigResourcesRequestData) request.body(), version);
             case DESCRIBE_CONFIGS -> configs.describe(from.context(), (DescribeConfigsRequestData) request.body());
             case INCREMENTAL_ALTER_CONFIGS ->
                 configs.alter(from.context(), (IncrementalAlterConfigsRequestData) request.body());

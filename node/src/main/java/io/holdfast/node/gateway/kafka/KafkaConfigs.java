@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.kafka;
 
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.peer.GrpcFutures;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -37,6 +39,9 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesResponseData;
+import org.apache.kafka.common.message.ListConfigResourcesResponseData.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /** Shows settings of topics, nodes and groups, and changes those of topics. Any thread. */
@@ -62,6 +67,34 @@ final class KafkaConfigs {
     KafkaConfigs(NodeContext node, GatewayOperations operations) {
         this.node = node;
         this.operations = operations;
+    }
+
+    /** Lists the topics and nodes, which have settings of their own (KIP-1142). Version 0 asks only for metrics of clients. */
+    CompletableFuture<ListConfigResourcesResponseData> list(
+            RequestContext context, ListConfigResourcesRequestData request, short version) {
+        List<Byte> types =
+                version > 0 && request.resourceTypes().isEmpty() ? List.of(TOPIC, BROKER) : request.resourceTypes();
+        return permitted(
+                        context,
+                        Need.cluster(Action.ACTION_DESCRIBE),
+                        () -> types.stream()
+                                .distinct()
+                                .flatMap(type -> names(context, type)
+                                        .map(name -> new ConfigResource()
+                                                .setResourceType(type)
+                                                .setResourceName(name)))
+                                .toList())
+                .handle((all, failure) -> failure == null
+                        ? new ListConfigResourcesResponseData().setConfigResources(all)
+                        : new ListConfigResourcesResponseData().setErrorCode(KafkaErrors.ofCluster(failure)));
+    }
+
+    private Stream<String> names(RequestContext context, byte type) {
+        return switch (type) {
+            case TOPIC -> VisibleTopics.of(node, context).map(TopicRow::getName);
+            case BROKER -> node.state().image().nodes().keySet().stream().map(String::valueOf);
+            default -> Stream.empty();
+        };
     }
 
     CompletableFuture<DescribeConfigsResponseData> describe(

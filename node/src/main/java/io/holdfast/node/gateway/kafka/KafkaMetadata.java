@@ -5,32 +5,22 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.ClusterServiceGrpc;
-import io.holdfast.v1.DescribeClusterRequest;
-import io.holdfast.v1.DescribeClusterResponse;
-import io.holdfast.v1.ReplicaStatus;
 import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -48,14 +38,12 @@ final class KafkaMetadata {
     private static final byte BROKERS = 1;
 
     private final NodeContext node;
-    private final GatewayOperations operations;
     private final KafkaTopics topics;
     private final KafkaTopicIds ids;
     private final KafkaPermissions permissions;
 
-    KafkaMetadata(NodeContext node, GatewayOperations operations, KafkaTopics topics, KafkaPermissions permissions) {
+    KafkaMetadata(NodeContext node, KafkaTopics topics, KafkaPermissions permissions) {
         this.node = node;
-        this.operations = operations;
         this.topics = topics;
         this.ids = new KafkaTopicIds(node.state());
         this.permissions = permissions;
@@ -79,9 +67,7 @@ final class KafkaMetadata {
                 && (version < SAYS_WHETHER_TO_CREATE || request.allowAutoTopicCreation());
         List<CompletableFuture<MetadataResponseTopic>> found = new ArrayList<>();
         if (all) {
-            node.state().image().topics().values().stream()
-                    .filter(topic -> !SystemTopics.isSystem(topic.getName()))
-                    .filter(topic -> maySee(context, topic.getName()))
+            VisibleTopics.of(node, context)
                     .forEach(topic -> found.add(CompletableFuture.completedFuture(topic(topic))));
         } else {
             named.forEach(topic -> found.add(
@@ -155,15 +141,8 @@ final class KafkaMetadata {
         if (known != null && maySee(context, name)) {
             return CompletableFuture.completedFuture(topic(known));
         }
-        if (!Topic.isValid(name)) {
-            return CompletableFuture.completedFuture(missing(name, KafkaErrors.INVALID_TOPIC_EXCEPTION));
-        }
-        if (known != null || !create) { // the same answer whether a hidden topic exists or not
-            return CompletableFuture.completedFuture(missing(
-                    name,
-                    maySee(context, name)
-                            ? KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION
-                            : KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
+        if (known != null || !create || !Topic.isValid(name)) {
+            return CompletableFuture.completedFuture(unknown(context, name));
         }
         return topics.create(context, name).handle((created, failure) -> {
             TopicRow now = node.state().image().topic(name);
@@ -175,6 +154,18 @@ final class KafkaMetadata {
             boolean exists = error == KafkaErrors.NONE || error == KafkaErrors.TOPIC_ALREADY_EXISTS;
             return missing(name, exists ? KafkaErrors.LEADER_NOT_AVAILABLE : error);
         });
+    }
+
+    /** The answer is the same whether a hidden topic exists or not. */
+    private MetadataResponseTopic unknown(RequestContext context, String name) {
+        if (!Topic.isValid(name)) {
+            return missing(name, KafkaErrors.INVALID_TOPIC_EXCEPTION);
+        }
+        return missing(
+                name,
+                maySee(context, name)
+                        ? KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION
+                        : KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
     }
 
     private static MetadataResponseTopic missing(String name, short error) {
@@ -234,45 +225,25 @@ final class KafkaMetadata {
         return response;
     }
 
-    /** The sizes of this node's replicas. */
-    CompletableFuture<DescribeLogDirsResponseData> describeLogDirs(
-            RequestContext context, DescribeLogDirsRequestData request) {
-        return operations
-                .call(
-                        context,
-                        ClusterServiceGrpc.getDescribeClusterMethod(),
-                        DescribeClusterRequest.newBuilder().setReplicas(true).build())
-                .handle((found, failure) -> failure != null
-                        ? new DescribeLogDirsResponseData().setErrorCode(KafkaErrors.ofCluster(failure))
-                        : new DescribeLogDirsResponseData().setResults(List.of(folder(context, found, request))));
-    }
-
-    private DescribeLogDirsResult folder(
-            RequestContext context, DescribeClusterResponse found, DescribeLogDirsRequestData request) {
-        Map<String, List<Integer>> wanted = new HashMap<>();
-        if (request.topics() != null) {
-            for (DescribableLogDirTopic topic : request.topics()) {
-                wanted.put(topic.topic(), topic.partitions());
+    /** A page of the partitions of topics, in the order of their names (KIP-966). Without names, of all topics. */
+    DescribeTopicPartitionsResponseData describePage(
+            RequestContext context, DescribeTopicPartitionsRequestData request) {
+        PartitionPage page = new PartitionPage(request);
+        Stream<String> names = request.topics().isEmpty()
+                ? VisibleTopics.of(node, context).map(TopicRow::getName)
+                : request.topics().stream().map(TopicRequest::name);
+        for (String name : names.distinct().filter(page::isAhead).sorted().toList()) {
+            TopicRow known = node.state().image().topic(name);
+            MetadataResponseTopic topic =
+                    known != null && maySee(context, name) ? topic(known) : unknown(context, name);
+            if (topic.errorCode() == KafkaErrors.NONE) {
+                topic.setTopicAuthorizedOperations(
+                        permissions.operations(context, ResourceType.RESOURCE_TYPE_TOPIC, name));
+            }
+            if (!page.add(topic)) {
+                break;
             }
         }
-        Map<String, DescribeLogDirsTopic> topics = new HashMap<>();
-        for (ReplicaStatus replica : found.getReplicasList()) {
-            String name = replica.getPartition().getTopic();
-            int partition = replica.getPartition().getPartition();
-            boolean isWanted = request.topics() == null
-                    || wanted.getOrDefault(name, List.of()).contains(partition);
-            if (isWanted && !SystemTopics.isSystem(name) && maySee(context, name)) {
-                topics.computeIfAbsent(name, key -> new DescribeLogDirsTopic().setName(key))
-                        .partitions()
-                        .add(new DescribeLogDirsPartition()
-                                .setPartitionIndex(partition)
-                                .setPartitionSize(replica.getBytesOnDisk()));
-            }
-        }
-        return new DescribeLogDirsResult()
-                .setLogDir(node.config().dataDirectory().toString())
-                .setTotalBytes(found.getFacts().getDiskBytes())
-                .setUsableBytes(found.getFacts().getDiskFreeBytes())
-                .setTopics(new ArrayList<>(topics.values()));
+        return page.response();
     }
 }
