@@ -16,7 +16,6 @@ import io.holdfast.v1.ScrubServiceGrpc;
 import io.holdfast.v1.SetNodeStateRequest;
 import io.holdfast.v1.StartScrubRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Describes and manages the nodes of the cluster. Methods block and throw {@link HoldfastException}. Thread-safe. */
@@ -129,19 +128,13 @@ public final class ClusterAdmin {
      * @param topic only the groups of this topic; empty: of all topics
      */
     public GroupBacklogs backlogs(String topic) {
-        List<ListBacklogsResponse> pages = new ArrayList<>();
-        String token = "";
-        do {
-            ListBacklogsRequest request = ListBacklogsRequest.newBuilder()
-                    .setTopic(topic)
-                    .setPageToken(token)
-                    .build();
-            ListBacklogsResponse page =
-                    calls.repeat(MetricServiceGrpc::newBlockingStub, service -> service.listBacklogs(request));
-            pages.add(page);
-            token = page.getNextPageToken();
-        } while (!token.isEmpty());
-        return MetricMessages.backlogs(pages);
+        ListBacklogsRequest.Builder request = ListBacklogsRequest.newBuilder().setTopic(topic);
+        return MetricMessages.backlogs(calls.pages(
+                        MetricServiceGrpc::newBlockingStub,
+                        (service, token) ->
+                                service.listBacklogs(request.setPageToken(token).build()),
+                        ListBacklogsResponse::getNextPageToken)
+                .toList());
     }
 
     /**

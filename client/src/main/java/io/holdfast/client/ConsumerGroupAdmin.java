@@ -9,7 +9,6 @@ import io.holdfast.v1.ListConsumerGroupsRequest;
 import io.holdfast.v1.ListConsumerGroupsResponse;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekConsumerGroupResponse;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
@@ -43,17 +42,15 @@ public final class ConsumerGroupAdmin {
 
     /** All groups, by name. */
     public List<ConsumerGroup> list() {
-        List<ConsumerGroup> groups = new ArrayList<>();
-        String page = "";
-        do {
-            ListConsumerGroupsRequest request =
-                    ListConsumerGroupsRequest.newBuilder().setPageToken(page).build();
-            ListConsumerGroupsResponse response = calls.repeat(
-                    ConsumerGroupServiceGrpc::newBlockingStub, service -> service.listConsumerGroups(request));
-            response.getGroupsList().forEach(group -> groups.add(ConsumerGroupMessages.fromProto(group)));
-            page = response.getNextPageToken();
-        } while (!page.isEmpty());
-        return groups;
+        ListConsumerGroupsRequest.Builder request = ListConsumerGroupsRequest.newBuilder();
+        return calls.pages(
+                        ConsumerGroupServiceGrpc::newBlockingStub,
+                        (service, token) -> service.listConsumerGroups(
+                                request.setPageToken(token).build()),
+                        ListConsumerGroupsResponse::getNextPageToken)
+                .flatMap(page -> page.getGroupsList().stream())
+                .map(ConsumerGroupMessages::fromProto)
+                .toList();
     }
 
     /**

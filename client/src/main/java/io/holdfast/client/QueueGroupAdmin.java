@@ -20,7 +20,6 @@ import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.RedriveDeadLettersRequest;
 import io.holdfast.v1.SeekQueueGroupRequest;
 import io.holdfast.v1.UpdateQueueGroupRequest;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -113,20 +112,17 @@ public final class QueueGroupAdmin {
     }
 
     List<QueueGroup> list(String topic, boolean linearizable) {
-        List<QueueGroup> groups = new ArrayList<>();
-        String page = "";
-        do {
-            ListQueueGroupsRequest request = ListQueueGroupsRequest.newBuilder()
-                    .setLinearizable(linearizable)
-                    .setTopic(topic)
-                    .setPageToken(page)
-                    .build();
-            ListQueueGroupsResponse response =
-                    calls.repeat(QueueGroupServiceGrpc::newBlockingStub, service -> service.listQueueGroups(request));
-            response.getGroupsList().forEach(group -> groups.add(QueueGroupMessages.fromProto(group)));
-            page = response.getNextPageToken();
-        } while (!page.isEmpty());
-        return groups;
+        ListQueueGroupsRequest.Builder request = ListQueueGroupsRequest.newBuilder()
+                .setLinearizable(linearizable)
+                .setTopic(topic);
+        return calls.pages(
+                        QueueGroupServiceGrpc::newBlockingStub,
+                        (service, token) -> service.listQueueGroups(
+                                request.setPageToken(token).build()),
+                        ListQueueGroupsResponse::getNextPageToken)
+                .flatMap(page -> page.getGroupsList().stream())
+                .map(QueueGroupMessages::fromProto)
+                .toList();
     }
 
     /**

@@ -18,7 +18,6 @@ import io.holdfast.v1.RevokePermissionsRequest;
 import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.UpdateUserRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,17 +74,15 @@ public final class SecurityAdmin {
 
     /** All users, by name. */
     public List<User> users() {
-        List<User> users = new ArrayList<>();
-        String page = "";
-        do {
-            ListUsersRequest request =
-                    ListUsersRequest.newBuilder().setPageToken(page).build();
-            ListUsersResponse response =
-                    calls.repeat(SecurityServiceGrpc::newBlockingStub, service -> service.listUsers(request));
-            response.getUsersList().forEach(user -> users.add(SecurityMessages.fromProto(user)));
-            page = response.getNextPageToken();
-        } while (!page.isEmpty());
-        return users;
+        ListUsersRequest.Builder request = ListUsersRequest.newBuilder();
+        return calls.pages(
+                        SecurityServiceGrpc::newBlockingStub,
+                        (service, token) ->
+                                service.listUsers(request.setPageToken(token).build()),
+                        ListUsersResponse::getNextPageToken)
+                .flatMap(page -> page.getUsersList().stream())
+                .map(SecurityMessages::fromProto)
+                .toList();
     }
 
     /**
@@ -142,16 +139,14 @@ public final class SecurityAdmin {
     }
 
     private List<Permission> list(ListPermissionsRequest.Builder request) {
-        List<Permission> permissions = new ArrayList<>();
-        String page = "";
-        do {
-            ListPermissionsRequest next = request.setPageToken(page).build();
-            ListPermissionsResponse response =
-                    calls.repeat(SecurityServiceGrpc::newBlockingStub, service -> service.listPermissions(next));
-            response.getPermissionsList().forEach(one -> permissions.add(SecurityMessages.fromProto(one)));
-            page = response.getNextPageToken();
-        } while (!page.isEmpty());
-        return permissions;
+        return calls.pages(
+                        SecurityServiceGrpc::newBlockingStub,
+                        (service, token) -> service.listPermissions(
+                                request.setPageToken(token).build()),
+                        ListPermissionsResponse::getNextPageToken)
+                .flatMap(page -> page.getPermissionsList().stream())
+                .map(SecurityMessages::fromProto)
+                .toList();
     }
 
     /**

@@ -12,7 +12,6 @@ import io.holdfast.v1.RouteServiceGrpc;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.TrimTopicRequest;
 import io.holdfast.v1.UpdateTopicRequest;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -153,20 +152,16 @@ public final class TopicAdmin {
     }
 
     List<Topic> list(String prefix, boolean linearizable) {
-        List<Topic> topics = new ArrayList<>();
-        String page = "";
-        do {
-            ListTopicsRequest request = ListTopicsRequest.newBuilder()
-                    .setPrefix(prefix)
-                    .setLinearizable(linearizable)
-                    .setPageToken(page)
-                    .build();
-            ListTopicsResponse response =
-                    calls.repeat(TopicServiceGrpc::newBlockingStub, service -> service.listTopics(request));
-            response.getTopicsList().forEach(topic -> topics.add(TopicMessages.fromProto(topic)));
-            page = response.getNextPageToken();
-        } while (!page.isEmpty());
-        return topics;
+        ListTopicsRequest.Builder request =
+                ListTopicsRequest.newBuilder().setPrefix(prefix).setLinearizable(linearizable);
+        return calls.pages(
+                        TopicServiceGrpc::newBlockingStub,
+                        (service, token) ->
+                                service.listTopics(request.setPageToken(token).build()),
+                        ListTopicsResponse::getNextPageToken)
+                .flatMap(page -> page.getTopicsList().stream())
+                .map(TopicMessages::fromProto)
+                .toList();
     }
 
     /** Deletes the topic and all its records. This cannot be undone. */

@@ -11,7 +11,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,24 @@ final class UnaryCalls {
     /** Makes a call that has no further effect if it is carried out twice. */
     <S extends AbstractBlockingStub<S>, T> T repeat(Function<Channel, S> service, Function<S, T> request) {
         return call(true, null, channel -> request.apply(attempt(service.apply(channel))));
+    }
+
+    /**
+     * Reads all pages of a list.
+     *
+     * @param page asks for the page with a token, which is empty for the first one
+     */
+    <S extends AbstractBlockingStub<S>, P> Stream<P> pages(
+            Function<Channel, S> service, BiFunction<S, String, P> page, Function<P, String> nextToken) {
+        Stream.Builder<P> pages = Stream.builder();
+        String next = "";
+        do {
+            String token = next;
+            P found = repeat(service, stub -> page.apply(stub, token));
+            pages.add(found);
+            next = nextToken.apply(found);
+        } while (!next.isEmpty());
+        return pages.build();
     }
 
     /** Makes a call that is retried only if earlier attempts were certainly not carried out. */
