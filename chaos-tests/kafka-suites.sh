@@ -15,7 +15,7 @@ java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 [ $# -gt 0 ] || set -- $(grep -v '^#' "$here/kafka-suites.txt")
 
 "$root/holdfast" chaos list > /dev/null # builds the jars of the nodes
-(cd "$root" && ./mvnw -q -f "$suites/pom.xml" compile dependency:copy-dependencies -DoutputDirectory="$suites/target/lib")
+(cd "$root" && ./mvnw -q -f "$suites/pom.xml" package)
 
 rm -rf "$suites/target/logs"
 mkdir -p "$suites/target/logs"

@@ -1,10 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Runs tests of Apache Kafka on Holdfast: see kafka-suites.sh. Not a module: nothing of ours depends on it. -->
+<!-- Runs tests of Apache Kafka on Holdfast: see kafka-suites.sh. It has no parent, because the tests need their own versions of libraries. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
-  <artifactId>kafka-suites</artifactId>
+  <artifactId>holdfast-kafka-suites</artifactId>
   <version>1</version>
+  <name>Holdfast kafka-suites</name>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -38,6 +39,21 @@
 
   <build>
     <plugins>
+      <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+      <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
+        <executions>
+          <execution>
+            <phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration><outputDirectory>${project.build.directory}/lib</outputDirectory><silent>true</silent></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
         <configuration>
@@ -47,6 +63,7 @@
             <removeUnusedImports/>
           </java>
         </configuration>
+        <executions><execution><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
