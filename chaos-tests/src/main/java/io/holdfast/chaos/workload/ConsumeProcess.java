@@ -77,10 +77,10 @@ final class ConsumeProcess implements AutoCloseable {
         }
     }
 
-    /** The same with a fixed time. Returns whether the process has ended. */
-    boolean awaitEnd(long msMax) {
+    /** The same with a fixed time. */
+    void awaitEnd(long msMax) {
         try {
-            return process.waitFor(msMax, TimeUnit.MILLISECONDS);
+            process.waitFor(msMax, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
