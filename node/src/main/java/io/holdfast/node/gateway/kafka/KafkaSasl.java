@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.UserRow;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.security.UserAuthenticator;

@@ -5,6 +5,7 @@ import io.holdfast.node.config.Setting;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.GatewayPort;
+import io.holdfast.node.gateway.kafka.group.KafkaGroups;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka;
 
+import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.wire.KafkaApi;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,0 +1,179 @@
+package io.holdfast.node.gateway.kafka.access;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.UserRow;
+import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.security.UserChanges;
+import io.holdfast.v1.Action;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.UserLimits;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows and changes the rate limits of users as Kafka's quotas. Other quotas, such as those of client ids, do not exist here. Any thread.
+ */
+public final class KafkaQuotas {
+    private static final List<Need> NEEDS = List.of(Need.cluster(Action.ACTION_ALTER));
+    private static final String USER = "user";
+    private static final String PUBLISH = "producer_byte_rate";
+    private static final String CONSUME = "consumer_byte_rate";
+    /** How a request names entities: by name, those without an own quota, or all. */
+    private static final byte EXACT = 0;
+
+    private static final byte DEFAULT = 1;
+
+    private final ClusterState state;
+    private final GatewayOperations operations;
+    private final UserChanges users;
+
+    public KafkaQuotas(NodeContext node, GatewayOperations operations) {
+        this.state = node.state();
+        this.operations = operations;
+        this.users = new UserChanges(node);
+    }
+
+    public DescribeClientQuotasResponseData describe(RequestContext context, DescribeClientQuotasRequestData request) {
+        try {
+            operations.guard().check(context, "DescribeClientQuotas", NEEDS);
+        } catch (Refusal e) {
+            return new DescribeClientQuotasResponseData()
+                    .setErrorCode(KafkaErrors.ofCluster(e))
+                    .setErrorMessage(e.message())
+                    .setEntries(null);
+        }
+        List<EntryData> entries = new ArrayList<>();
+        for (UserRow user : state.image().users().byName().values()) {
+            List<ValueData> limits = limits(user);
+            if (!limits.isEmpty()
+                    && request.components().stream().allMatch(component -> matches(component, user.getName()))) {
+                entries.add(new EntryData()
+                        .setEntity(List.of(new EntityData().setEntityType(USER).setEntityName(user.getName())))
+                        .setValues(limits));
+            }
+        }
+        return new DescribeClientQuotasResponseData().setEntries(entries);
+    }
+
+    private static boolean matches(ComponentData asked, String user) {
+        return asked.entityType().equals(USER)
+                && asked.matchType() != DEFAULT
+                && (asked.matchType() != EXACT || user.equals(asked.match()));
+    }
+
+    private static List<ValueData> limits(UserRow user) {
+        List<ValueData> limits = new ArrayList<>();
+        add(limits, PUBLISH, user.getLimits().getPublishBytesPerSecond());
+        add(limits, CONSUME, user.getLimits().getConsumeBytesPerSecond());
+        return limits;
+    }
+
+    private static void add(List<ValueData> limits, String name, long perSecond) {
+        if (perSecond != 0) {
+            limits.add(new ValueData().setKey(name).setValue(perSecond));
+        }
+    }
+
+    public CompletableFuture<AlterClientQuotasResponseData> alter(
+            RequestContext context, AlterClientQuotasRequestData request) {
+        Refusal refusal = refusal(context);
+        Set<List<AlterClientQuotasRequestData.EntityData>> seen = new HashSet<>();
+        List<CompletableFuture<AlterClientQuotasResponseData.EntryData>> results = new ArrayList<>();
+        for (AlterClientQuotasRequestData.EntryData entry : request.entries()) {
+            CompletableFuture<?> changed;
+            if (refusal != null) {
+                changed = CompletableFuture.failedFuture(refusal);
+            } else if (!seen.add(entry.entity())) {
+                changed = CompletableFuture.failedFuture(Refusal.invalid("name each user once"));
+            } else {
+                changed = alter(context, entry, request.validateOnly());
+            }
+            results.add(changed.handle((ok, failure) -> new AlterClientQuotasResponseData.EntryData()
+                    .setEntity(entry.entity().stream()
+                            .map(one -> new AlterClientQuotasResponseData.EntityData()
+                                    .setEntityType(one.entityType())
+                                    .setEntityName(one.entityName()))
+                            .toList())
+                    .setErrorCode(failure == null ? KafkaErrors.NONE : KafkaErrors.ofCluster(failure))
+                    .setErrorMessage(failure == null ? null : KafkaErrors.message(failure))));
+        }
+        return GrpcFutures.all(results)
+                .thenApply(all -> new AlterClientQuotasResponseData().setEntries(new ArrayList<>(all)));
+    }
+
+    private @Nullable Refusal refusal(RequestContext context) {
+        try {
+            operations.guard().check(context, "AlterClientQuotas", NEEDS);
+            return null;
+        } catch (Refusal e) {
+            return e;
+        }
+    }
+
+    private CompletableFuture<?> alter(
+            RequestContext context, AlterClientQuotasRequestData.EntryData entry, boolean validatesOnly) {
+        try {
+            String name = user(entry.entity());
+            UserLimits.Builder valid = UserLimits.newBuilder();
+            entry.ops().forEach(change -> apply(change, valid));
+            if (validatesOnly) {
+                return state.image().users().get(name) == null
+                        ? CompletableFuture.failedFuture(noUser(name))
+                        : CompletableFuture.completedFuture(null);
+            }
+            return users.change(context, name, before -> {
+                UserLimits.Builder limits = before.getLimits().toBuilder();
+                entry.ops().forEach(change -> apply(change, limits));
+                return before.toBuilder().setLimits(limits).build();
+            });
+        } catch (Refusal e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static Refusal noUser(String name) {
+        return Refusal.of(ErrorReason.ERROR_REASON_USER_NOT_FOUND, "check the name: there is no user '" + name + "'");
+    }
+
+    private static String user(List<AlterClientQuotasRequestData.EntityData> entity) {
+        if (entity.size() != 1
+                || !entity.get(0).entityType().equals(USER)
+                || entity.get(0).entityName() == null) {
+            throw Refusal.invalid("name a user: there are no quotas of client ids, addresses, or for all users");
+        }
+        return entity.get(0).entityName();
+    }
+
+    private static void apply(OpData change, UserLimits.Builder limits) {
+        long perSecond = change.remove() ? 0 : Math.round(change.value());
+        if (!change.remove() && (perSecond < 1 || perSecond == Long.MAX_VALUE)) {
+            throw Refusal.invalid("use a rate of 1 or more bytes per second for " + change.key());
+        }
+        switch (change.key()) {
+            case PUBLISH -> limits.setPublishBytesPerSecond(perSecond);
+            case CONSUME -> limits.setConsumeBytesPerSecond(perSecond);
+            default ->
+                throw Refusal.invalid("use " + PUBLISH + " or " + CONSUME + ": there is no quota '" + change.key()
+                        + "'. 'holdfast user update' has more limits");
+        }
+    }
+}

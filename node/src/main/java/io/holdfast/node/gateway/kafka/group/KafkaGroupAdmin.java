@@ -1,0 +1,235 @@
+package io.holdfast.node.gateway.kafka.group;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.consumer.CoordinatedGroups;
+import io.holdfast.node.consumer.GroupOffsets;
+import io.holdfast.node.consumer.GroupOffsets.Place;
+import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.share.KafkaShareGroups;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
+import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.DeleteConsumerGroupRequest;
+import io.holdfast.v1.DeleteQueueGroupRequest;
+import io.holdfast.v1.DeleteQueueGroupResponse;
+import io.holdfast.v1.DescribeConsumerGroupResponse;
+import io.holdfast.v1.QueueGroupServiceGrpc;
+import io.holdfast.v1.ResourceType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
+
+/** Lists and deletes groups, and deletes their offsets. Any thread. */
+public final class KafkaGroupAdmin {
+    static final String CONSUMER = "consumer";
+    static final String STABLE = "Stable";
+    static final String EMPTY = "Empty";
+    private static final String CLASSIC = "classic";
+    private static final String SHARE = "share";
+
+    private final NodeContext node;
+    private final GatewayOperations operations;
+    private final KafkaGroups members;
+    private final KafkaShareGroups shares;
+    private final CoordinatedGroups groups;
+    private final GroupOffsets offsets;
+
+    public KafkaGroupAdmin(
+            NodeContext node,
+            GatewayOperations operations,
+            KafkaGroups members,
+            KafkaShareGroups shares,
+            CoordinatedGroups groups,
+            GroupOffsets offsets) {
+        this.node = node;
+        this.operations = operations;
+        this.members = members;
+        this.shares = shares;
+        this.groups = groups;
+        this.offsets = offsets;
+    }
+
+    /** The groups that this node coordinates. Clients ask all nodes. */
+    public CompletableFuture<ListGroupsResponseData> list(RequestContext context, ListGroupsRequestData request) {
+        return groups.list(context).handle((stored, failure) -> {
+            if (failure != null) {
+                return new ListGroupsResponseData().setErrorCode(KafkaErrors.COORDINATOR_NOT_AVAILABLE);
+            }
+            Map<String, ListedGroup> all = new TreeMap<>();
+            shares.list()
+                    .forEach((name, state) -> all.put(
+                            name,
+                            new ListedGroup()
+                                    .setGroupId(name)
+                                    .setProtocolType(SHARE)
+                                    .setGroupType(SHARE)
+                                    .setGroupState(state)));
+            stored.forEach(group -> all.put(
+                    group.getName(),
+                    new ListedGroup()
+                            .setGroupId(group.getName())
+                            .setProtocolType(CONSUMER)
+                            .setGroupType(CONSUMER)
+                            .setGroupState(group.getMembers() > 0 ? STABLE : EMPTY)));
+            members.emptyViews().forEach((name, group) -> all.putIfAbsent(name, listed(name, group)));
+            members.views().forEach((name, group) -> all.put(name, listed(name, group)));
+            Set<String> states = lowerCase(request.statesFilter());
+            Set<String> types = lowerCase(request.typesFilter());
+            return new ListGroupsResponseData()
+                    .setGroups(all.values().stream()
+                            .filter(one -> matches(states, one.groupState()) && matches(types, one.groupType()))
+                            .filter(one -> node.access()
+                                    .maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, one.groupId()))
+                            .toList());
+        });
+    }
+
+    private static ListedGroup listed(String name, ClassicGroup.View group) {
+        return new ListedGroup()
+                .setGroupId(name)
+                .setProtocolType(group.protocolType())
+                .setGroupType(CLASSIC)
+                .setGroupState(group.state());
+    }
+
+    private static Set<String> lowerCase(List<String> filter) {
+        Set<String> lower = new HashSet<>();
+        filter.forEach(one -> lower.add(one.toLowerCase(Locale.ROOT)));
+        return lower;
+    }
+
+    private static boolean matches(Set<String> filter, String value) {
+        return filter.isEmpty() || filter.contains(value.toLowerCase(Locale.ROOT));
+    }
+
+    public CompletableFuture<DeleteGroupsResponseData> delete(RequestContext context, DeleteGroupsRequestData request) {
+        return GrpcFutures.all(request.groupsNames().stream()
+                        .map(group -> delete(context, group))
+                        .toList())
+                .thenApply(all -> {
+                    DeleteGroupsResponseData response = new DeleteGroupsResponseData();
+                    all.forEach(response.results()::add);
+                    return response;
+                });
+    }
+
+    private CompletableFuture<DeletableGroupResult> delete(RequestContext context, String group) {
+        DeletableGroupResult result = new DeletableGroupResult().setGroupId(group);
+        if (members.view(group) != null) {
+            try {
+                operations.guard().check(context, "DeleteGroups", List.of(Need.group(Action.ACTION_DELETE, group)));
+            } catch (Refusal e) {
+                return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.ofGroupAdmin(e)));
+            }
+            return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.NON_EMPTY_GROUP));
+        }
+        return operations
+                .call(
+                        context,
+                        ConsumerGroupServiceGrpc.getDeleteConsumerGroupMethod(),
+                        DeleteConsumerGroupRequest.newBuilder().setName(group).build())
+                .<Object>thenApply(ok -> ok)
+                .exceptionallyCompose(failure -> {
+                    List<GroupRow> queues = shares.queues(group);
+                    return KafkaErrors.ofGroupAdmin(failure) == KafkaErrors.GROUP_ID_NOT_FOUND && !queues.isEmpty()
+                            ? GrpcFutures.all(queues.stream()
+                                            .map(queue -> deleteQueue(context, queue))
+                                            .toList())
+                                    .thenApply(ok -> ok)
+                            : CompletableFuture.failedFuture(failure);
+                })
+                .handle((ok, failure) -> {
+                    short error = failure == null ? KafkaErrors.NONE : KafkaErrors.ofGroupAdmin(failure);
+                    boolean isNothingStored = error == KafkaErrors.NONE || error == KafkaErrors.GROUP_ID_NOT_FOUND;
+                    return isNothingStored && members.forgetEmpty(group) ? result : result.setErrorCode(error);
+                });
+    }
+
+    private CompletableFuture<DeleteQueueGroupResponse> deleteQueue(RequestContext context, GroupRow queue) {
+        return operations.call(
+                context,
+                QueueGroupServiceGrpc.getDeleteQueueGroupMethod(),
+                DeleteQueueGroupRequest.newBuilder()
+                        .setTopic(queue.getTopic())
+                        .setName(queue.getName())
+                        .build());
+    }
+
+    /** Refuses partitions of topics that members read. */
+    public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
+            RequestContext context, OffsetDeleteRequestData request) {
+        String group = request.groupId();
+        CompletableFuture<DescribeConsumerGroupResponse> known;
+        try {
+            operations.guard().check(context, "OffsetDelete", List.of(Need.group(Action.ACTION_ALTER, group)));
+            known = groups.describe(context, group);
+        } catch (RuntimeException e) {
+            known = CompletableFuture.failedFuture(e);
+        }
+        return known.thenCompose(found -> {
+                    List<Place> places = new ArrayList<>();
+                    OffsetDeleteResponseData response = new OffsetDeleteResponseData();
+                    boolean hasClassicMembers = members.view(group) != null;
+                    for (OffsetDeleteRequestTopic topic : request.topics()) {
+                        boolean isRead = hasClassicMembers
+                                || (found.getMembersCount() > 0
+                                        && found.getGroup().getTopicsList().contains(topic.name()));
+                        response.topics().add(deleteOffsets(context, topic, isRead, places));
+                    }
+                    return places.isEmpty()
+                            ? CompletableFuture.completedFuture(response)
+                            : offsets.forget(group, places).thenApply(ok -> response);
+                })
+                .exceptionally(
+                        failure -> new OffsetDeleteResponseData().setErrorCode(KafkaErrors.ofGroupAdmin(failure)));
+    }
+
+    private OffsetDeleteResponseTopic deleteOffsets(
+            RequestContext context, OffsetDeleteRequestTopic topic, boolean isRead, List<Place> places) {
+        OffsetDeleteResponseTopic answers = new OffsetDeleteResponseTopic().setName(topic.name());
+        boolean maySee = node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.name());
+        TopicRow row = maySee ? node.state().image().topic(topic.name()) : null;
+        for (OffsetDeleteRequestPartition partition : topic.partitions()) {
+            int index = partition.partitionIndex();
+            boolean exists = row != null && index >= 0 && index < row.getAssignmentsCount();
+            if (row != null && exists && !isRead) {
+                places.add(new Place(row.getTopicId(), index));
+            }
+            answers.partitions()
+                    .add(new OffsetDeleteResponsePartition()
+                            .setPartitionIndex(index)
+                            .setErrorCode(
+                                    !maySee
+                                            ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED
+                                            : !exists
+                                                    ? KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION
+                                                    : isRead
+                                                            ? KafkaErrors.GROUP_SUBSCRIBED_TO_TOPIC
+                                                            : KafkaErrors.NONE));
+        }
+        return answers;
+    }
+}

@@ -1,0 +1,354 @@
+package io.holdfast.node.gateway.kafka.group;
+
+import com.google.common.net.HostAndPort;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.node.consumer.CoordinatedGroups;
+import io.holdfast.node.consumer.GroupOffsets;
+import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
+import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
+import io.holdfast.node.gateway.kafka.wire.ClientProgram;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows the members of the groups of Kafka's consumers that this node coordinates: those whose shard it leads. Any thread.
+ */
+public final class KafkaGroups implements AutoCloseable {
+    private static final byte GROUP = 0;
+    private static final long TICK_MS = 100;
+    private static final int SESSION_MS_MAX = 1_800_000;
+    /** Of all groups of this node together. */
+    private static final long BYTES_MAX = 64 << 20;
+
+    private static final short MEMBER_ID_FIRST = 4;
+    private static final short SEVERAL_KEYS = 4;
+    private static final short SEVERAL_MEMBERS = 3;
+    private static final short TYPE_NULLABLE = 7;
+    private static final short SKIPS_ASSIGNMENT = 9;
+    /** Generations begin at the seconds since then, so that a new coordinator counts from higher ones than the last. */
+    private static final Instant GENERATIONS_SINCE = Instant.parse("2026-01-01T00:00:00Z");
+
+    private final NodeContext node;
+    private final GroupOffsets offsets;
+    private final CoordinatedGroups coordinated;
+    private final Map<String, ClassicGroup> groups = new HashMap<>();
+    private final EmptyGroups emptied = new EmptyGroups();
+    private final RepeatedTask ticks;
+
+    public KafkaGroups(NodeContext node, GroupOffsets offsets, CoordinatedGroups coordinated) {
+        this.node = node;
+        this.offsets = offsets;
+        this.coordinated = coordinated;
+        coordinated.setOutsideMembers(group -> view(group) != null);
+        this.ticks = new RepeatedTask(this::tick, () -> !groups.isEmpty(), TICK_MS, node.executor(), node.timer());
+    }
+
+    private synchronized void tick() {
+        long now = System.nanoTime();
+        groups.entrySet().removeIf(entry -> {
+            ClassicGroup group = entry.getValue();
+            // Others can have joined while the first member here did.
+            if (!offsets.isCoordinatedHere(entry.getKey())
+                    || !coordinated.members(entry.getKey()).isEmpty()) {
+                group.close();
+                return true;
+            }
+            String type = group.protocolType();
+            group.tick(now);
+            rememberIfEmptied(entry.getKey(), group, type);
+            return group.isEmpty();
+        });
+    }
+
+    /** Runs an action on a group, one at a time; null if another node coordinates it. */
+    private synchronized <T> @Nullable T in(String name, Function<ClassicGroup, T> action) {
+        if (!offsets.isCoordinatedHere(name)) {
+            return null;
+        }
+        ClassicGroup group = groups.computeIfAbsent(
+                name, key -> new ClassicGroup((int) GENERATIONS_SINCE.until(Instant.now(), ChronoUnit.SECONDS)));
+        String type = group.protocolType();
+        T result = action.apply(group);
+        rememberIfEmptied(name, group, type);
+        return result;
+    }
+
+    /** @param typeBefore the protocol type of the group before a change; empty if it had no members */
+    private void rememberIfEmptied(String name, ClassicGroup group, String typeBefore) {
+        if (!group.isEmpty()) {
+            emptied.remove(name);
+        } else if (!typeBefore.isEmpty() && !coordinated.isStored(name)) {
+            emptied.add(name, typeBefore, System.nanoTime());
+        }
+    }
+
+    /** The groups that recently lost their last member and are not stored, by name. */
+    synchronized Map<String, ClassicGroup.View> emptyViews() {
+        return emptied.views(System.nanoTime(), name -> !offsets.isCoordinatedHere(name));
+    }
+
+    /** Forgets one of {@link #emptyViews}; false if the group is not among them. */
+    synchronized boolean forgetEmpty(String name) {
+        return emptied.remove(name);
+    }
+
+    /** The groups that have members, by name. */
+    synchronized Map<String, ClassicGroup.View> views() {
+        Map<String, ClassicGroup.View> views = new HashMap<>();
+        groups.forEach((name, group) -> {
+            if (!group.isEmpty()) {
+                views.put(name, group.view());
+            }
+        });
+        return views;
+    }
+
+    /** A group that has members; null if it has none here. */
+    synchronized ClassicGroup.@Nullable View view(String name) {
+        ClassicGroup group = groups.get(name);
+        return group == null || group.isEmpty() ? null : group.view();
+    }
+
+    /** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
+    short refusal(RequestContext context, String group) {
+        try {
+            node.access().check(context.principal(), Need.group(Action.ACTION_CONSUME, group));
+            return KafkaErrors.NONE;
+        } catch (Refusal e) {
+            return KafkaErrors.ofGroup(e);
+        }
+    }
+
+    public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
+            RequestContext context, FindCoordinatorRequestData request, short version) {
+        List<String> keys = version >= SEVERAL_KEYS ? request.coordinatorKeys() : List.of(request.key());
+        List<CompletableFuture<Coordinator>> found = keys.stream()
+                .map(key -> coordinator(context, key, request.keyType()))
+                .toList();
+        return GrpcFutures.all(found).thenApply(all -> {
+            FindCoordinatorResponseData response = new FindCoordinatorResponseData();
+            if (version >= SEVERAL_KEYS) {
+                return response.setCoordinators(new ArrayList<>(all));
+            }
+            Coordinator only = all.get(0);
+            return response.setNodeId(only.nodeId())
+                    .setHost(only.host())
+                    .setPort(only.port())
+                    .setErrorCode(only.errorCode())
+                    .setErrorMessage(only.errorMessage());
+        });
+    }
+
+    private CompletableFuture<Coordinator> coordinator(RequestContext context, String group, byte type) {
+        Coordinator none =
+                new Coordinator().setKey(group).setNodeId(-1).setHost("").setPort(-1);
+        if (type != GROUP) { // there are no transactions
+            return CompletableFuture.completedFuture(
+                    none.setErrorCode(KafkaErrors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+        }
+        return offsets.coordinator(context, group).handle((leader, failure) -> {
+            NodeRow row = failure == null ? node.state().image().nodes().get(leader) : null;
+            if (row == null || row.getKafkaAddress().isEmpty()) {
+                return none.setErrorCode(KafkaErrors.COORDINATOR_NOT_AVAILABLE);
+            }
+            HostAndPort address = HostAndPort.fromString(row.getKafkaAddress());
+            return none.setNodeId(leader).setHost(address.getHost()).setPort(address.getPort());
+        });
+    }
+
+    public CompletableFuture<JoinGroupResponseData> join(
+            RequestContext context, JoinGroupRequestData request, short version, String clientId) {
+        String memberId = request.memberId();
+        if (request.groupId().isEmpty()) {
+            return CompletableFuture.completedFuture(failed(KafkaErrors.INVALID_GROUP_ID, memberId, version));
+        }
+        short refusal = refusal(context, request.groupId());
+        if (refusal == KafkaErrors.NONE && request.sessionTimeoutMs() > SESSION_MS_MAX) {
+            refusal = KafkaErrors.INVALID_SESSION_TIMEOUT;
+        }
+        if (refusal != KafkaErrors.NONE) {
+            return CompletableFuture.completedFuture(failed(refusal, memberId, version));
+        }
+        if (memberId.isEmpty()) {
+            memberId = clientId + "-" + UUID.randomUUID();
+            if (version >= MEMBER_ID_FIRST && request.groupInstanceId() == null) {
+                // So that a client that joins again after a timeout does not become another member.
+                return CompletableFuture.completedFuture(failed(KafkaErrors.MEMBER_ID_REQUIRED, memberId, version));
+            }
+        }
+        long sessionNanos = TimeUnit.MILLISECONDS.toNanos(request.sessionTimeoutMs());
+        Joining said = new Joining(
+                memberId,
+                request.groupInstanceId(),
+                new ClientProgram(clientId, context.from()),
+                request.protocolType(),
+                request.protocols().stream()
+                        .map(one -> new Protocol(one.name(), one.metadata()))
+                        .toList(),
+                sessionNanos,
+                request.rebalanceTimeoutMs() < 0
+                        ? sessionNanos
+                        : TimeUnit.MILLISECONDS.toNanos(request.rebalanceTimeoutMs()));
+        CompletableFuture<ClassicGroup.Joined> joined =
+                in(request.groupId(), group -> join(request.groupId(), group, request.memberId(), said));
+        if (joined == null) {
+            return CompletableFuture.completedFuture(failed(KafkaErrors.NOT_COORDINATOR, memberId, version));
+        }
+        return joined.thenApply(one -> response(one, version));
+    }
+
+    static JoinGroupResponseData response(ClassicGroup.Joined joined, short version) {
+        if (joined.error() != KafkaErrors.NONE) {
+            return failed(joined.error(), joined.memberId(), version);
+        }
+        boolean skipsAssignment = version >= SKIPS_ASSIGNMENT;
+        return new JoinGroupResponseData()
+                .setGenerationId(joined.generation())
+                .setProtocolType(joined.protocolType())
+                .setProtocolName(joined.protocol())
+                .setSkipAssignment(joined.isAssigned() && skipsAssignment)
+                // An older client that leads would assign again.
+                .setLeader(joined.isAssigned() && !skipsAssignment ? "" : joined.leader())
+                .setMemberId(joined.memberId())
+                .setMembers(joined.members().stream()
+                        .map(member -> new JoinGroupResponseMember()
+                                .setMemberId(member.id)
+                                .setGroupInstanceId(member.instanceId())
+                                .setMetadata(member.metadata(joined.protocol())))
+                        .toList());
+    }
+
+    private CompletableFuture<ClassicGroup.Joined> join(
+            String name, ClassicGroup group, String memberId, Joining said) {
+        if (!coordinated.members(name).isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    ClassicGroup.Joined.failed(KafkaErrors.INCONSISTENT_GROUP_PROTOCOL, memberId));
+        }
+        long bytes = groups.values().stream().mapToLong(ClassicGroup::bytes).sum();
+        short refusal = group.isFenced(memberId, said.instanceId())
+                ? KafkaErrors.FENCED_INSTANCE_ID
+                : group.isFullFor(said) || bytes + said.bytes() > BYTES_MAX
+                        ? KafkaErrors.GROUP_MAX_SIZE_REACHED
+                        : KafkaErrors.NONE;
+        return refusal == KafkaErrors.NONE
+                ? group.join(said, System.nanoTime())
+                : CompletableFuture.completedFuture(ClassicGroup.Joined.failed(refusal, memberId));
+    }
+
+    private static JoinGroupResponseData failed(short error, String memberId, short version) {
+        return new JoinGroupResponseData()
+                .setErrorCode(error)
+                .setMemberId(memberId)
+                .setProtocolName(version >= TYPE_NULLABLE ? null : "");
+    }
+
+    public CompletableFuture<SyncGroupResponseData> sync(RequestContext context, SyncGroupRequestData request) {
+        short refusal = refusal(context, request.groupId());
+        if (refusal != KafkaErrors.NONE) {
+            return CompletableFuture.completedFuture(new SyncGroupResponseData().setErrorCode(refusal));
+        }
+        Map<String, byte[]> assignments = new HashMap<>();
+        request.assignments().forEach(one -> assignments.put(one.memberId(), one.assignment()));
+        CompletableFuture<ClassicGroup.Synced> synced = in(
+                request.groupId(),
+                group -> group.isFenced(request.memberId(), request.groupInstanceId())
+                        ? CompletableFuture.completedFuture(ClassicGroup.Synced.failed(KafkaErrors.FENCED_INSTANCE_ID))
+                        : group.sync(request.memberId(), request.generationId(), assignments, System.nanoTime()));
+        if (synced == null) {
+            return CompletableFuture.completedFuture(
+                    new SyncGroupResponseData().setErrorCode(KafkaErrors.NOT_COORDINATOR));
+        }
+        return synced.thenApply(one -> new SyncGroupResponseData()
+                .setErrorCode(one.error())
+                .setProtocolType(one.protocolType())
+                .setProtocolName(one.protocol())
+                .setAssignment(one.assignment()));
+    }
+
+    public HeartbeatResponseData heartbeat(RequestContext context, HeartbeatRequestData request) {
+        short refusal = refusal(context, request.groupId());
+        if (refusal != KafkaErrors.NONE) {
+            return new HeartbeatResponseData().setErrorCode(refusal);
+        }
+        Short error = in(
+                request.groupId(),
+                group -> group.isFenced(request.memberId(), request.groupInstanceId())
+                        ? KafkaErrors.FENCED_INSTANCE_ID
+                        : group.heartbeat(request.memberId(), request.generationId(), System.nanoTime()));
+        return new HeartbeatResponseData().setErrorCode(error == null ? KafkaErrors.NOT_COORDINATOR : error);
+    }
+
+    public LeaveGroupResponseData leave(RequestContext context, LeaveGroupRequestData request, short version) {
+        LeaveGroupResponseData response = new LeaveGroupResponseData();
+        short refusal = refusal(context, request.groupId());
+        if (refusal != KafkaErrors.NONE) {
+            return response.setErrorCode(refusal);
+        }
+        if (version < SEVERAL_MEMBERS) {
+            response.setErrorCode(leave(request.groupId(), request.memberId(), null));
+        } else {
+            request.members()
+                    .forEach(one -> response.members()
+                            .add(new MemberResponse()
+                                    .setMemberId(one.memberId())
+                                    .setGroupInstanceId(one.groupInstanceId())
+                                    .setErrorCode(leave(request.groupId(), one.memberId(), one.groupInstanceId()))));
+        }
+        return response;
+    }
+
+    private short leave(String name, String memberId, @Nullable String instanceId) {
+        Short error = in(name, group -> group.leave(memberId, instanceId, System.nanoTime()));
+        return error == null ? KafkaErrors.NOT_COORDINATOR : error;
+    }
+
+    /** Whether a member may commit offsets now: the code of the refusal, or {@link KafkaErrors#NONE}. */
+    short mayCommit(RequestContext context, OffsetCommitRequestData request) {
+        short refusal = refusal(context, request.groupId());
+        if (refusal != KafkaErrors.NONE) {
+            return refusal;
+        }
+        Short error = in(
+                request.groupId(),
+                group -> group.isFenced(request.memberId(), request.groupInstanceId())
+                        ? KafkaErrors.FENCED_INSTANCE_ID
+                        : group.mayCommit(request.memberId(), request.generationIdOrMemberEpoch(), System.nanoTime()));
+        return error == null ? KafkaErrors.NOT_COORDINATOR : error;
+    }
+
+    @Override
+    public void close() {
+        ticks.close();
+    }
+}

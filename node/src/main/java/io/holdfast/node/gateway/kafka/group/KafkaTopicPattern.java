@@ -1,0 +1,78 @@
+package io.holdfast.node.gateway.kafka.group;
+
+import io.holdfast.consensus.Refusal;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import org.jspecify.annotations.Nullable;
+
+/** A regular expression for names of topics, from a client. Matching takes a bounded time, whatever the expression is. */
+final class KafkaTopicPattern {
+    private static final int CHARACTERS_MAX = 1_000;
+    /** Far more than an expression takes that does not backtrack without end. */
+    private static final int STEPS_MAX = 200_000;
+
+    private final Pattern pattern;
+
+    /** @throws Refusal if the expression is not valid */
+    KafkaTopicPattern(String expression) {
+        if (expression.length() > CHARACTERS_MAX) {
+            throw Refusal.invalid("use a regular expression of at most " + CHARACTERS_MAX + " characters");
+        }
+        try {
+            pattern = Pattern.compile(expression);
+        } catch (PatternSyntaxException e) {
+            throw Refusal.invalid("correct the regular expression: " + e.getDescription());
+        }
+    }
+
+    /** What is wrong with an expression; null if it is valid. */
+    static @Nullable String problem(String expression) {
+        try {
+            new KafkaTopicPattern(expression);
+            return null;
+        } catch (Refusal e) {
+            return e.message();
+        }
+    }
+
+    /** @throws Refusal if the expression takes too long */
+    boolean matches(String topic) {
+        try {
+            return pattern.matcher(new Counted(topic, 0, topic.length(), new AtomicInteger()))
+                    .matches();
+        } catch (StackOverflowError e) {
+            throw tooComplex();
+        }
+    }
+
+    private static Refusal tooComplex() {
+        return Refusal.invalid("simplify the regular expression: it takes too long to match a topic");
+    }
+
+    /** A text that counts how often its characters are read. */
+    private record Counted(String text, int from, int to, AtomicInteger steps) implements CharSequence {
+        @Override
+        public char charAt(int index) {
+            if (steps.incrementAndGet() > STEPS_MAX) {
+                throw tooComplex();
+            }
+            return text.charAt(from + index);
+        }
+
+        @Override
+        public int length() {
+            return to - from;
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return new Counted(text, from + start, from + end, steps);
+        }
+
+        @Override
+        public String toString() {
+            return text.substring(from, to);
+        }
+    }
+}

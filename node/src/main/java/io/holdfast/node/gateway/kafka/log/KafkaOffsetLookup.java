@@ -1,0 +1,139 @@
+package io.holdfast.node.gateway.kafka.log;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.log.RecordTimes.Found;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.LookupOffsetsRequest;
+import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the first and the last offset of partitions that this node leads, and offsets by time. Any thread. */
+public final class KafkaOffsetLookup {
+    private static final long LATEST = -1;
+    private static final long EARLIEST = -2;
+    private static final long LARGEST_TIME = -3;
+    /** How much one request may read to find records by their time. Its partitions get equal shares. */
+    private static final int SEARCH_BYTES_MAX = 64 << 20;
+
+    private final NodeContext node;
+    private final GatewayOperations operations;
+
+    public KafkaOffsetLookup(NodeContext node, GatewayOperations operations) {
+        this.node = node;
+        this.operations = operations;
+    }
+
+    public CompletableFuture<ListOffsetsResponseData> listOffsets(
+            RequestContext context, ListOffsetsRequestData request) {
+        int partitions = request.topics().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
+        int searchBytes = Math.max(1, SEARCH_BYTES_MAX / Math.max(1, partitions));
+        ListOffsetsResponseData response = new ListOffsetsResponseData();
+        List<CompletableFuture<Boolean>> lookups = new ArrayList<>();
+        for (ListOffsetsTopic topic : request.topics()) {
+            ListOffsetsTopicResponse answers = new ListOffsetsTopicResponse().setName(topic.name());
+            response.topics().add(answers);
+            for (ListOffsetsPartition one : topic.partitions()) {
+                TopicPartition partition = TopicPartition.newBuilder()
+                        .setTopic(topic.name())
+                        .setPartition(one.partitionIndex())
+                        .build();
+                lookups.add(find(context, partition, one.timestamp(), searchBytes)
+                        .handle((found, failure) -> {
+                            synchronized (answers) {
+                                return answers.partitions().add(answer(one, found, failure));
+                            }
+                        }));
+            }
+        }
+        return GrpcFutures.all(lookups).thenApply(ok -> response);
+    }
+
+    private static ListOffsetsPartitionResponse answer(
+            ListOffsetsPartition asked, Found found, @Nullable Throwable failure) {
+        ListOffsetsPartitionResponse answer =
+                new ListOffsetsPartitionResponse().setPartitionIndex(asked.partitionIndex());
+        return failure == null
+                ? answer.setOffset(found.offset()).setTimestamp(found.timeMs())
+                : answer.setErrorCode(KafkaErrors.ofRead(failure));
+    }
+
+    private CompletableFuture<Found> find(
+            RequestContext context, TopicPartition partition, long time, int searchBytes) {
+        PartitionReplica replica;
+        try {
+            node.access().check(context.principal(), Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
+            replica = LedReplicas.find(node.state(), partition);
+        } catch (Refusal e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        // The lookup also confirms that the replica has all committed records.
+        CompletableFuture<Long> offset = lookUp(operations, context, partition, start(time));
+        if (time == LATEST || time == EARLIEST) {
+            return offset.thenApply(found -> new Found(found, Found.NONE.timeMs()));
+        }
+        RecordTimes times = new RecordTimes(replica.log(), searchBytes);
+        return offset.thenApplyAsync(
+                found -> time == LARGEST_TIME
+                        ? times.newest(replica.log()::offsetKeeping, found)
+                        : times.firstFrom(time, found, replica.highWatermark()),
+                node.executor());
+    }
+
+    /** The offset after the last record of a partition. */
+    public static CompletableFuture<Long> end(
+            GatewayOperations operations, RequestContext context, TopicPartition partition) {
+        return lookUp(operations, context, partition, start(LATEST));
+    }
+
+    private static CompletableFuture<Long> lookUp(
+            GatewayOperations operations, RequestContext context, TopicPartition partition, Start at) {
+        LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
+                .addPartitions(partition)
+                .setAt(at)
+                .build();
+        return operations
+                .call(context, LogServiceGrpc.getLookupOffsetsMethod(), request)
+                .thenApply(found -> {
+                    PartitionOffset one = found.getOffsets(0);
+                    if (one.hasError()) {
+                        throw Refusal.of(
+                                one.getError().getReason(), one.getError().getMessage());
+                    }
+                    return one.getOffset();
+                });
+    }
+
+    private static Start start(long time) {
+        if (time == EARLIEST) {
+            return Start.newBuilder().setEarliest(true).build();
+        }
+        if (time == LATEST || time == LARGEST_TIME) {
+            return Start.newBuilder().setLatest(true).build();
+        }
+        long validMs = Longs.constrainToRange(time, 0, Timestamps.toMillis(Timestamps.MAX_VALUE));
+        return Start.newBuilder().setTime(Timestamps.fromMillis(validMs)).build();
+    }
+}

@@ -1,0 +1,228 @@
+package io.holdfast.node.gateway.kafka.log;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.BatchStored;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PublishStreamRequest;
+import io.holdfast.v1.PublishStreamResponse;
+import io.holdfast.v1.Sequence;
+import io.holdfast.v1.TopicPartition;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the batches of one connection, as a client of the API's PublishStream. Whatever {@code acks} says, an answer means that a majority
+ * has flushed the batch. Called by one thread at a time; answers come on others.
+ */
+public final class KafkaProduce {
+    private final GatewayOperations operations;
+    private final Supplier<RequestContext> context;
+    private final AtomicLong correlations = new AtomicLong();
+    private final Map<Long, CompletableFuture<PublishStreamResponse>> unanswered = new ConcurrentHashMap<>();
+    private final Responses responses = new Responses();
+    private final KafkaSequences sequences;
+    private @Nullable StreamObserver<PublishStreamRequest> stream;
+
+    public KafkaProduce(NodeContext node, GatewayOperations operations, Supplier<RequestContext> context) {
+        this.operations = operations;
+        this.context = context;
+        this.sequences = KafkaSequences.of(node.state());
+    }
+
+    /** Completes with null if the client wants no answer. */
+    public CompletableFuture<@Nullable ProduceResponseData> produce(ProduceRequestData request) {
+        ProduceResponseData response = new ProduceResponseData();
+        List<CompletableFuture<PartitionProduceResponse>> partitions = new ArrayList<>();
+        for (TopicProduceData topic : request.topicData()) {
+            TopicProduceResponse answers = new TopicProduceResponse().setName(topic.name());
+            response.responses().add(answers);
+            for (PartitionProduceData partition : topic.partitionData()) {
+                partitions.add(store(topic.name(), partition).thenApply(stored -> {
+                    synchronized (answers) {
+                        answers.partitionResponses().add(stored);
+                    }
+                    return stored;
+                }));
+            }
+        }
+        return CompletableFuture.allOf(partitions.toArray(CompletableFuture[]::new))
+                .thenApply(ok -> {
+                    if (request.acks() != 0) {
+                        return response;
+                    }
+                    if (partitions.stream().anyMatch(one -> one.join().errorCode() != KafkaErrors.NONE)) {
+                        throw new IllegalStateException("a batch was not stored, and the client wants no answers");
+                    }
+                    return null;
+                });
+    }
+
+    private CompletableFuture<PartitionProduceResponse> store(String topic, PartitionProduceData partition) {
+        PartitionProduceResponse answer =
+                new PartitionProduceResponse().setIndex(partition.index()).setBaseOffset(-1);
+        if (!(partition.records() instanceof MemoryRecords records)) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        TopicPartition target = TopicPartition.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition.index())
+                .build();
+        CompletableFuture<PartitionProduceResponse> result = CompletableFuture.completedFuture(answer);
+        ByteBuffer all = records.buffer().duplicate();
+        while (all.hasRemaining()) {
+            int size = RecordBatch.sizeAt(all);
+            // What is not a batch is refused as one, with the reason.
+            int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
+            ByteBuffer batch = all.slice(all.position(), taken);
+            all.position(all.position() + taken);
+            result = result.thenCombine(send(target, batch), (before, next) -> add(before, batch, next));
+        }
+        return result;
+    }
+
+    private CompletableFuture<PublishStreamResponse> send(TopicPartition target, ByteBuffer batch) {
+        PublishStreamRequest.Builder request = PublishStreamRequest.newBuilder()
+                .setCorrelationId(correlations.incrementAndGet())
+                .setPartition(target)
+                .setBatch(UnsafeByteOperations.unsafeWrap(batch));
+        Sequence sequence = batch.remaining() < RecordBatch.HEADER_BYTES ? null : sequences.of(target, batch);
+        if (sequence != null) {
+            request.setSequence(sequence);
+        }
+        CompletableFuture<PublishStreamResponse> answer = new CompletableFuture<>();
+        unanswered.put(request.getCorrelationId(), answer);
+        if (responses.isCancelled()) { // the stream has failed, and answers nothing more
+            answer.cancel(false);
+        } else {
+            stream().onNext(request.build());
+        }
+        return answer;
+    }
+
+    private StreamObserver<PublishStreamRequest> stream() {
+        StreamObserver<PublishStreamRequest> open = stream;
+        if (open == null) {
+            open = operations.streaming(LogServiceGrpc.getPublishStreamMethod()).open(context.get(), responses);
+            stream = open;
+        }
+        return open;
+    }
+
+    private static PartitionProduceResponse add(
+            PartitionProduceResponse before, ByteBuffer batch, PublishStreamResponse next) {
+        if (next.hasError()) {
+            return before.setErrorCode(KafkaErrors.ofBatch(next.getError(), batch))
+                    .setErrorMessage(next.getError().getMessage())
+                    .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch
+        }
+        BatchStored stored = next.getStored();
+        return before.baseOffset() >= 0 || before.errorCode() != KafkaErrors.NONE
+                ? before
+                : before.setBaseOffset(
+                                stored.getOffsetUnknown() ? -1 : stored.getFirstOffset() - stored.getAlreadyStored())
+                        .setLogAppendTimeMs(-1)
+                        .setLogStartOffset(0);
+    }
+
+    /** Ends the stream when all batches have their result. Until then they count for the memory of requests. */
+    public void close() {
+        CompletableFuture.allOf(unanswered.values().toArray(CompletableFuture[]::new))
+                .whenComplete((ok, failure) -> responses.cancel());
+    }
+
+    /** Stands where gRPC has the client of a stream. */
+    private final class Responses extends ServerCallStreamObserver<PublishStreamResponse> {
+        private volatile Runnable onCancel = () -> {};
+        private volatile boolean cancelled;
+
+        void cancel() {
+            cancelled = true;
+            onCancel.run();
+        }
+
+        @Override
+        public void onNext(PublishStreamResponse response) {
+            CompletableFuture<PublishStreamResponse> answer = unanswered.remove(response.getCorrelationId());
+            if (answer != null) {
+                answer.complete(response);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            cancelled = true;
+            unanswered.values().forEach(answer -> answer.completeExceptionally(failure));
+        }
+
+        @Override
+        public void onCompleted() {
+            cancelled = true;
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return cancelled;
+        }
+
+        @Override
+        public void setOnCancelHandler(Runnable handler) {
+            onCancel = handler;
+        }
+
+        @Override
+        public boolean isReady() {
+            return !cancelled;
+        }
+
+        @Override
+        public void setOnReadyHandler(Runnable handler) {
+            // It is always ready.
+        }
+
+        @Override
+        public void request(int count) {
+            // The connection bounds what is unanswered.
+        }
+
+        @Override
+        public void disableAutoRequest() {
+            // As above.
+        }
+
+        @Override
+        public void disableAutoInboundFlowControl() {
+            // As above.
+        }
+
+        @Override
+        public void setCompression(String compression) {
+            // There is none.
+        }
+
+        @Override
+        public void setMessageCompression(boolean enable) {
+            // There is none.
+        }
+    }
+}

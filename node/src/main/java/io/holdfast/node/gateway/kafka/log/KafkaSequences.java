@@ -1,0 +1,71 @@
+package io.holdfast.node.gateway.kafka.log;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.producer.ReplicaProducers;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.Sequence;
+import io.holdfast.v1.TopicPartition;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Kafka's producers count records with 31 bits and begin again at 0; Holdfast's sequences go on. This class finds the sequence that a
+ * producer means: the one nearest to what the partition expects. It remembers nothing, because the producer may have sent any number of
+ * records to other leaders since its last batch here. Any thread.
+ */
+final class KafkaSequences {
+    private static final long MODULUS = 1L << 31;
+
+    private final Expectation expectation;
+
+    /** What the partitions of this node expect from producers. */
+    interface Expectation {
+        /** 0 if the partition does not know the producer in this epoch. */
+        long nextSequence(TopicPartition partition, long producerId, int epoch);
+    }
+
+    KafkaSequences(Expectation expectation) {
+        this.expectation = expectation;
+    }
+
+    static KafkaSequences of(ClusterState state) {
+        return new KafkaSequences((partition, producerId, epoch) -> {
+            try {
+                PartitionReplica replica = state.replica(state.group(partition));
+                return replica == null
+                        ? 0
+                        : replica.component(ReplicaProducers.class).nextSequence(producerId, epoch);
+            } catch (Refusal e) {
+                return 0; // the batch is refused for the same reason
+            }
+        });
+    }
+
+    /** The place of a batch in its producer's order; null if the producer does not care. */
+    @Nullable
+    Sequence of(TopicPartition partition, ByteBuffer bytes) {
+        RecordBatch batch = new RecordBatch(bytes);
+        if (batch.producerId() == RecordBatch.NO_PRODUCER) {
+            return null;
+        }
+        long expected = expectation.nextSequence(partition, batch.producerId(), batch.producerEpoch());
+        return Sequence.newBuilder()
+                .setProducerId(batch.producerId())
+                .setEpoch(batch.producerEpoch())
+                .setFirstSequence(nearest(batch.baseSequence(), expected))
+                .build();
+    }
+
+    /** The number nearest to another one that has this remainder, and is not negative. */
+    private static long nearest(long remainder, long to) {
+        long candidate = to - Math.floorMod(to, MODULUS) + remainder;
+        if (candidate - to > MODULUS / 2) {
+            candidate -= MODULUS;
+        } else if (to - candidate > MODULUS / 2) {
+            candidate += MODULUS;
+        }
+        return candidate < 0 ? candidate + MODULUS : candidate;
+    }
+}

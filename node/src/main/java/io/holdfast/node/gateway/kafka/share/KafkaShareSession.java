@@ -1,0 +1,358 @@
+package io.holdfast.node.gateway.kafka.share;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.consumer.GroupOffsets.Place;
+import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Delivery;
+import io.holdfast.v1.Outcome;
+import io.holdfast.v1.PollRequest;
+import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.SettleRequest;
+import io.holdfast.v1.SettleResult;
+import io.holdfast.v1.Settlement;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+
+/**
+ * The records that a member of a share group (KIP-932) has leased over a connection. A share group is the queue group of the same name in each
+ * topic. Kafka's clients name records by offset, so the session keeps the lease tokens. Any thread.
+ */
+final class KafkaShareSession {
+    /** Leases of a session at a time. */
+    private static final int LEASES_MAX = 10_000;
+
+    /** A client can name partitions that do not exist. */
+    private static final int PARTITIONS_MAX = 100_000;
+
+    /** Of a queue group that this node does not know yet. */
+    private static final int LEASE_DEFAULT_MS = 30_000;
+
+    private static final long SPAN_MAX = Integer.MAX_VALUE;
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
+
+    private static final byte GAP = 0;
+    private static final byte ACCEPT = 1;
+    private static final byte RELEASE = 2;
+    private static final byte REJECT = 3;
+    private static final byte RENEW = 4;
+
+    private final NodeContext node;
+    private final GatewayOperations operations;
+    private final String group;
+    private final String member;
+    private final Map<Place, NavigableMap<Long, ByteString>> leases = new HashMap<>();
+    private final TreeSet<Place> places =
+            new TreeSet<>(Comparator.comparing(Place::topicId).thenComparing(Place::partition));
+    private int epoch = 1;
+    /** Records that are leased afterwards have no consumer. */
+    private boolean isClosed;
+
+    /** What a client says about a range of offsets: one type for all, or one for each. */
+    record Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {}
+
+    /**
+     * Leased records of a partition.
+     *
+     * @param deliveries in the order of their offsets
+     */
+    record Leased(MemoryRecords records, List<Delivery> deliveries) {}
+
+    KafkaShareSession(NodeContext node, GatewayOperations operations, String group, String member) {
+        this.node = node;
+        this.operations = operations;
+        this.group = group;
+        this.member = member;
+    }
+
+    boolean isOf(String otherGroup, String otherMember) {
+        return group.equals(otherGroup) && member.equals(otherMember);
+    }
+
+    /** Whether a request is the next one of this session. Counts it if it is. */
+    synchronized boolean continuesWith(int requestEpoch) {
+        if (requestEpoch != epoch) {
+            return false;
+        }
+        epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        return true;
+    }
+
+    /** @throws Refusal if the session has too many partitions */
+    synchronized void add(Place place) {
+        if (places.size() >= PARTITIONS_MAX && !places.contains(place)) {
+            throw Refusal.invalid("read at most " + PARTITIONS_MAX + " partitions from one node");
+        }
+        places.add(place);
+    }
+
+    /** The partitions that the client reads. It names them once, and not in each request. */
+    synchronized List<Place> places() {
+        return List.copyOf(places);
+    }
+
+    synchronized void remove(Place place) {
+        places.remove(place);
+    }
+
+    /** The shortest lease of the queue groups that the session reads from. */
+    synchronized int leaseMs() {
+        MetadataImage image = node.state().image();
+        long shortest = Long.MAX_VALUE;
+        for (long topicId : places.stream().mapToLong(Place::topicId).distinct().toArray()) {
+            TopicRow topic = image.topic(topicId);
+            GroupRow queue = topic == null ? null : image.groups().get(topic.getName(), group);
+            if (queue != null) {
+                shortest =
+                        Math.min(shortest, Durations.toMillis(queue.getConfig().getLease()));
+            }
+        }
+        return shortest == Long.MAX_VALUE ? LEASE_DEFAULT_MS : (int) shortest;
+    }
+
+    // ---- acknowledgements
+
+    /** Settles records of a partition. Completes with the code of the first failure, or {@link KafkaErrors#NONE}. */
+    CompletableFuture<Short> acknowledge(RequestContext context, Place place, List<Acknowledgement> said) {
+        List<Settlement> settlements = new ArrayList<>();
+        short error = collect(place, said, settlements);
+        return settle(context, place, settlements)
+                .thenApply(failed -> error == KafkaErrors.NONE ? failed : error)
+                .exceptionally(KafkaErrors::ofRead);
+    }
+
+    /** Takes the leases out of the session, unless they are renewed. */
+    private synchronized short collect(Place place, List<Acknowledgement> said, List<Settlement> settlements) {
+        NavigableMap<Long, ByteString> known = leases.getOrDefault(place, new TreeMap<>());
+        short error = KafkaErrors.NONE;
+        for (Acknowledgement one : said) {
+            long count = one.lastOffset - one.firstOffset + 1;
+            if (count < 1 || (one.types.size() != 1 && one.types.size() != count)) {
+                return KafkaErrors.INVALID_REQUEST;
+            }
+            NavigableMap<Long, ByteString> range = known.subMap(one.firstOffset, true, one.lastOffset, true);
+            if (range.size() < count && one.types.stream().anyMatch(type -> type != GAP)) {
+                error = KafkaErrors.INVALID_RECORD_STATE;
+            }
+            List<Long> settled = new ArrayList<>();
+            range.forEach((offset, token) -> {
+                byte type = one.types.get(one.types.size() == 1 ? 0 : (int) (offset - one.firstOffset));
+                settlements.add(settlement(token, type));
+                if (type != RENEW) {
+                    settled.add(offset);
+                }
+            });
+            settled.forEach(known::remove);
+        }
+        return error;
+    }
+
+    private static Settlement settlement(ByteString token, byte type) {
+        Settlement.Builder settlement = Settlement.newBuilder().setLeaseToken(token);
+        return switch (type) {
+            case GAP, ACCEPT -> settlement.setOutcome(Outcome.OUTCOME_ACCEPT).build();
+            case RELEASE -> retry(token, "released by its consumer");
+            case REJECT ->
+                settlement
+                        .setOutcome(Outcome.OUTCOME_REJECT)
+                        .setReason("rejected by its consumer")
+                        .build();
+            case RENEW -> settlement.setOutcome(Outcome.OUTCOME_EXTEND).build();
+            default -> throw new IllegalArgumentException("acknowledgements have no type " + type);
+        };
+    }
+
+    /** Counts as a failure, as it does in Kafka: otherwise a record that nobody can process would never become a dead letter. */
+    private static Settlement retry(ByteString token, String reason) {
+        return Settlement.newBuilder()
+                .setLeaseToken(token)
+                .setOutcome(Outcome.OUTCOME_RETRY)
+                .setDelay(Durations.ZERO)
+                .setReason(reason)
+                .build();
+    }
+
+    private CompletableFuture<Short> settle(RequestContext context, Place place, List<Settlement> settlements) {
+        TopicRow topic = node.state().image().topic(place.topicId());
+        if (topic == null || settlements.isEmpty()) {
+            return CompletableFuture.completedFuture(topic == null ? KafkaErrors.UNKNOWN_TOPIC_ID : KafkaErrors.NONE);
+        }
+        return operations
+                .call(
+                        context,
+                        QueueServiceGrpc.getSettleMethod(),
+                        SettleRequest.newBuilder()
+                                .setTopic(topic.getName())
+                                .setGroup(group)
+                                .addAllSettlements(settlements)
+                                .build())
+                .thenApply(response -> response.getResultsList().stream()
+                        .filter(SettleResult::hasError)
+                        .findFirst()
+                        .map(failed -> KafkaErrors.INVALID_RECORD_STATE)
+                        .orElse(KafkaErrors.NONE));
+    }
+
+    /** Gives back all records that are still leased. */
+    void close() {
+        Map<Place, List<Settlement>> left = new HashMap<>();
+        synchronized (this) {
+            isClosed = true;
+            leases.forEach((place, tokens) -> left.put(
+                    place,
+                    tokens.values().stream()
+                            .map(token -> retry(token, "its consumer has disconnected"))
+                            .toList()));
+            leases.clear();
+            places.clear();
+        }
+        left.forEach((place, settlements) -> settle(node.ownRequest(), place, settlements));
+    }
+
+    // ---- records
+
+    /**
+     * Leases records, and waits for some.
+     *
+     * @param from partitions that this node leads
+     * @param waitMs how long to wait if there are none
+     */
+    CompletableFuture<Map<Place, Leased>> lease(
+            RequestContext context, List<Place> from, int recordsMax, int bytesMax, int waitMs) {
+        Map<TopicRow, List<Integer>> partitions = new HashMap<>();
+        for (Place place : from) {
+            TopicRow topic = node.state().image().topic(place.topicId());
+            if (topic != null) {
+                partitions.computeIfAbsent(topic, key -> new ArrayList<>()).add(place.partition());
+            }
+        }
+        int room;
+        synchronized (this) {
+            room = LEASES_MAX - leases.values().stream().mapToInt(Map::size).sum();
+        }
+        int records = Math.min(room, Math.max(1, recordsMax));
+        if (partitions.isEmpty() || records <= 0) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        PollRequest.Builder poll = PollRequest.newBuilder()
+                .setGroup(group)
+                .setMember(member)
+                .setRecordsMax(records)
+                .setBytesMax(Math.max(1, Math.min(bytesMax, RESPONSE_BYTES_MAX)))
+                .setWait(Durations.fromMillis(Math.max(0, waitMs)))
+                .setCreateWith(QueueConfig.getDefaultInstance());
+        // The first topic that has records ends the wait for the others, whose leases are released.
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        // Removes itself from the connection in the end, unlike other stages.
+        CompletableFuture.anyOf(context.cancelled(), end).thenRun(() -> end.complete(null));
+        List<CompletableFuture<Map<Place, Leased>>> polls = new ArrayList<>();
+        partitions.forEach((topic, wanted) -> polls.add(operations
+                .call(
+                        context.until(end),
+                        QueueServiceGrpc.getPollMethod(),
+                        poll.clone()
+                                .setTopic(topic.getName())
+                                .addAllPartitions(wanted)
+                                .build())
+                .thenApply(response -> {
+                    if (response.getDeliveriesCount() > 0) {
+                        end.complete(null);
+                    }
+                    return leased(topic.getTopicId(), response.getDeliveriesList());
+                })));
+        return GrpcFutures.settled(polls)
+                .whenComplete((all, failure) -> end.complete(null))
+                .thenApply(all -> {
+                    Map<Place, Leased> leased = new HashMap<>();
+                    all.forEach(leased::putAll);
+                    return leased;
+                });
+    }
+
+    private synchronized Map<Place, Leased> leased(long topicId, List<Delivery> deliveries) {
+        if (isClosed) {
+            settle(
+                    node.ownRequest(),
+                    new Place(topicId, 0),
+                    deliveries.stream()
+                            .map(one -> Settlement.newBuilder()
+                                    .setLeaseToken(one.getLeaseToken())
+                                    .setOutcome(Outcome.OUTCOME_RELEASE)
+                                    .build())
+                            .toList());
+            return Map.of();
+        }
+        Map<Place, List<Delivery>> parts = new HashMap<>();
+        for (Delivery one : deliveries) {
+            Place place = new Place(topicId, one.getRecord().getPartition());
+            parts.computeIfAbsent(place, key -> new ArrayList<>()).add(one);
+            leases.computeIfAbsent(place, key -> new TreeMap<>())
+                    .put(one.getRecord().getOffset(), one.getLeaseToken());
+        }
+        Map<Place, Leased> leased = new HashMap<>();
+        parts.forEach((place, part) -> {
+            part.sort(Comparator.comparing(one -> one.getRecord().getOffset()));
+            leased.put(place, new Leased(records(part), part));
+        });
+        return leased;
+    }
+
+    /** Encodes records in batches, which have gaps where others have the records. */
+    private static MemoryRecords records(List<Delivery> deliveries) {
+        int size = deliveries.stream().mapToInt(Delivery::getSerializedSize).sum();
+        List<ByteBuffer> batches = new ArrayList<>();
+        int next = 0;
+        while (next < deliveries.size()) {
+            long first = deliveries.get(next).getRecord().getOffset();
+            MemoryRecordsBuilder batch = MemoryRecords.builder(
+                    ByteBuffer.allocate(size + 100), Compression.NONE, TimestampType.CREATE_TIME, first);
+            while (next < deliveries.size() && deliveries.get(next).getRecord().getOffset() - first < SPAN_MAX) {
+                append(batch, deliveries.get(next++));
+            }
+            batches.add(batch.build().buffer());
+        }
+        ByteBuffer all = ByteBuffer.allocate(
+                batches.stream().mapToInt(ByteBuffer::remaining).sum());
+        batches.forEach(all::put);
+        all.flip();
+        return MemoryRecords.readableRecords(all);
+    }
+
+    private static void append(MemoryRecordsBuilder batch, Delivery delivery) {
+        Record record = delivery.getRecord().getRecord();
+        Header[] headers = record.getHeadersList().stream()
+                .map(one -> new RecordHeader(one.getName(), one.getValue().toByteArray()))
+                .toArray(Header[]::new);
+        batch.appendWithOffset(
+                delivery.getRecord().getOffset(),
+                Timestamps.toMillis(record.getEventTime()),
+                record.hasKey() ? record.getKey().toByteArray() : null,
+                record.hasValue() ? record.getValue().toByteArray() : null,
+                headers);
+    }
+}

@@ -1,0 +1,134 @@
+package io.holdfast.node.gateway.kafka.topic;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
+import io.holdfast.v1.ClusterServiceGrpc;
+import io.holdfast.v1.DescribeClusterRequest;
+import io.holdfast.v1.DescribeClusterResponse;
+import io.holdfast.v1.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
+
+/** Shows how large replicas are, and which of them move to other nodes. Any thread. */
+public final class KafkaReplicas {
+    private final NodeContext node;
+    private final GatewayOperations operations;
+
+    public KafkaReplicas(NodeContext node, GatewayOperations operations) {
+        this.node = node;
+        this.operations = operations;
+    }
+
+    /** The sizes of this node's replicas. */
+    public CompletableFuture<DescribeLogDirsResponseData> describeLogDirs(
+            RequestContext context, DescribeLogDirsRequestData request) {
+        return operations
+                .call(
+                        context,
+                        ClusterServiceGrpc.getDescribeClusterMethod(),
+                        DescribeClusterRequest.newBuilder().setReplicas(true).build())
+                .handle((found, failure) -> failure != null
+                        ? new DescribeLogDirsResponseData().setErrorCode(KafkaErrors.ofCluster(failure))
+                        : new DescribeLogDirsResponseData().setResults(List.of(folder(context, found, request))));
+    }
+
+    private DescribeLogDirsResult folder(
+            RequestContext context, DescribeClusterResponse found, DescribeLogDirsRequestData request) {
+        Map<String, List<Integer>> wanted = new HashMap<>();
+        if (request.topics() != null) {
+            for (DescribableLogDirTopic topic : request.topics()) {
+                wanted.put(topic.topic(), topic.partitions());
+            }
+        }
+        Map<String, DescribeLogDirsTopic> topics = new HashMap<>();
+        for (ReplicaStatus replica : found.getReplicasList()) {
+            String name = replica.getPartition().getTopic();
+            int partition = replica.getPartition().getPartition();
+            boolean isWanted = request.topics() == null
+                    || wanted.getOrDefault(name, List.of()).contains(partition);
+            if (isWanted && VisibleTopics.has(node, context, name)) {
+                topics.computeIfAbsent(name, key -> new DescribeLogDirsTopic().setName(key))
+                        .partitions()
+                        .add(new DescribeLogDirsPartition()
+                                .setPartitionIndex(partition)
+                                .setPartitionSize(replica.getBytesOnDisk()));
+            }
+        }
+        return new DescribeLogDirsResult()
+                .setLogDir(node.config().dataDirectory().toString())
+                .setTotalBytes(found.getFacts().getDiskBytes())
+                .setUsableBytes(found.getFacts().getDiskFreeBytes())
+                .setTopics(new ArrayList<>(topics.values()));
+    }
+
+    /** The moves that the cluster makes, for example while a node is drained. */
+    public ListPartitionReassignmentsResponseData listMoves(
+            RequestContext context, ListPartitionReassignmentsRequestData request) {
+        ListPartitionReassignmentsResponseData response =
+                new ListPartitionReassignmentsResponseData().setErrorMessage(null);
+        try {
+            node.access().check(context.principal(), Need.cluster(Action.ACTION_DESCRIBE));
+        } catch (Refusal e) {
+            return response.setErrorCode(KafkaErrors.ofCluster(e)).setErrorMessage(e.getMessage());
+        }
+        SetMultimap<String, Integer> wanted = HashMultimap.create();
+        if (request.topics() != null) {
+            request.topics().forEach(topic -> wanted.putAll(topic.name(), topic.partitionIndexes()));
+        }
+        for (TopicRow topic : node.state().image().topics().values()) {
+            List<OngoingPartitionReassignment> moves = moves(topic).stream()
+                    .filter(one ->
+                            request.topics() == null || wanted.containsEntry(topic.getName(), one.partitionIndex()))
+                    .toList();
+            if (!moves.isEmpty() && VisibleTopics.has(node, context, topic.getName())) {
+                response.topics()
+                        .add(new OngoingTopicReassignment()
+                                .setName(topic.getName())
+                                .setPartitions(moves));
+            }
+        }
+        return response;
+    }
+
+    /** As in Kafka, a partition that moves has the replicas from before and after the move. */
+    static List<OngoingPartitionReassignment> moves(TopicRow topic) {
+        List<OngoingPartitionReassignment> moves = new ArrayList<>();
+        for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+            PartitionAssignment one = topic.getAssignments(p);
+            if (one.getUnconfirmedChange() != 0 && one.getArrivingNodesCount() + one.getLeavingNodesCount() > 0) {
+                moves.add(new OngoingPartitionReassignment()
+                        .setPartitionIndex(p)
+                        .setReplicas(
+                                Stream.concat(one.getReplicaNodesList().stream(), one.getLeavingNodesList().stream())
+                                        .distinct()
+                                        .toList())
+                        .setAddingReplicas(one.getArrivingNodesList())
+                        .setRemovingReplicas(one.getLeavingNodesList()));
+            }
+        }
+        return moves;
+    }
+}

@@ -1,0 +1,149 @@
+package io.holdfast.node.gateway.kafka.wire;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Errors;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.ItemError;
+import io.holdfast.v1.WriteOutcome;
+import java.nio.ByteBuffer;
+
+/** Says refusals with Kafka's codes. */
+public final class KafkaErrors {
+    public static final short NONE = 0;
+    public static final short UNKNOWN_TOPIC_OR_PARTITION = 3;
+    public static final short LEADER_NOT_AVAILABLE = 5;
+    public static final short NOT_LEADER_OR_FOLLOWER = 6;
+    public static final short OFFSET_METADATA_TOO_LARGE = 12;
+    public static final short COORDINATOR_NOT_AVAILABLE = 15;
+    public static final short NOT_COORDINATOR = 16;
+    public static final short INVALID_TOPIC_EXCEPTION = 17;
+    public static final short ILLEGAL_GENERATION = 22;
+    public static final short INCONSISTENT_GROUP_PROTOCOL = 23;
+    public static final short INVALID_GROUP_ID = 24;
+    public static final short UNKNOWN_MEMBER_ID = 25;
+    public static final short REBALANCE_IN_PROGRESS = 27;
+    public static final short INVALID_SESSION_TIMEOUT = 26;
+    public static final short TOPIC_AUTHORIZATION_FAILED = 29;
+    public static final short GROUP_AUTHORIZATION_FAILED = 30;
+    static final short CLUSTER_AUTHORIZATION_FAILED = 31;
+    public static final short UNSUPPORTED_SASL_MECHANISM = 33;
+    public static final short UNSUPPORTED_VERSION = 35;
+    public static final short TOPIC_ALREADY_EXISTS = 36;
+    public static final short INVALID_PARTITIONS = 37;
+    public static final short INVALID_REPLICATION_FACTOR = 38;
+    public static final short INVALID_CONFIG = 40;
+    public static final short INVALID_REQUEST = 42;
+    public static final short TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 53;
+    public static final short SASL_AUTHENTICATION_FAILED = 58;
+    public static final short NON_EMPTY_GROUP = 68;
+    public static final short GROUP_ID_NOT_FOUND = 69;
+    public static final short MEMBER_ID_REQUIRED = 79;
+    public static final short GROUP_MAX_SIZE_REACHED = 81;
+    public static final short FENCED_INSTANCE_ID = 82;
+    public static final short GROUP_SUBSCRIBED_TO_TOPIC = 86;
+    public static final short RESOURCE_NOT_FOUND = 91;
+    public static final short DUPLICATE_RESOURCE = 92;
+    public static final short UNACCEPTABLE_CREDENTIAL = 93;
+    public static final short UNKNOWN_TOPIC_ID = 100;
+    public static final short UNRELEASED_INSTANCE_ID = 111;
+    public static final short STALE_MEMBER_EPOCH = 113;
+    public static final short UNSUPPORTED_ENDPOINT_TYPE = 115;
+    public static final short INVALID_RECORD_STATE = 121;
+    public static final short SHARE_SESSION_NOT_FOUND = 122;
+    public static final short INVALID_SHARE_SESSION_EPOCH = 123;
+    public static final short INVALID_REGULAR_EXPRESSION = 128;
+
+    private static final short UNKNOWN_SERVER_ERROR = -1;
+    private static final short OFFSET_OUT_OF_RANGE = 1;
+    private static final short CORRUPT_MESSAGE = 2;
+    private static final short MESSAGE_TOO_LARGE = 10;
+    private static final short NOT_ENOUGH_REPLICAS = 19;
+    private static final short NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20;
+    private static final short OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
+    private static final short INVALID_PRODUCER_EPOCH = 47;
+    private static final short KAFKA_STORAGE_ERROR = 56;
+    private static final short UNKNOWN_PRODUCER_ID = 59;
+    private static final short INVALID_RECORD = 87;
+
+    private KafkaErrors() {}
+
+    /** The text that goes with a code. */
+    public static String message(Throwable failure) {
+        return Errors.refusal(failure).message();
+    }
+
+    /** For calls about the cluster, and for those that operators make about groups. */
+    public static short ofCluster(Throwable failure) {
+        short code = of(failure);
+        return code == TOPIC_AUTHORIZATION_FAILED ? CLUSTER_AUTHORIZATION_FAILED : code;
+    }
+
+    /** For what operators do with a group. */
+    public static short ofGroupAdmin(Throwable failure) {
+        short code = of(failure);
+        return switch (code) {
+            case GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP -> code;
+            default -> ofGroup(failure);
+        };
+    }
+
+    public static short of(Throwable failure) {
+        Refusal refusal = Errors.refusal(failure);
+        return of(refusal.reason(), refusal.outcome());
+    }
+
+    /** For reads. Consumers repeat them after these codes, and give up after those for writes. */
+    public static short ofRead(Throwable failure) {
+        short code = of(failure);
+        return code == NOT_ENOUGH_REPLICAS || code == NOT_ENOUGH_REPLICAS_AFTER_APPEND ? NOT_LEADER_OR_FOLLOWER : code;
+    }
+
+    /** For the fetches of share groups. A group that is deleted meanwhile is created again by the next one. */
+    public static short ofLease(Throwable failure) {
+        short code = ofRead(failure);
+        return code == GROUP_ID_NOT_FOUND ? NOT_LEADER_OR_FOLLOWER : code;
+    }
+
+    /** For calls about a group. Members look for its coordinator again after a temporary failure. */
+    public static short ofGroup(Throwable failure) {
+        return switch (of(failure)) {
+            case TOPIC_AUTHORIZATION_FAILED -> GROUP_AUTHORIZATION_FAILED;
+            case INVALID_REQUEST -> INVALID_REQUEST;
+            default -> NOT_COORDINATOR;
+        };
+    }
+
+    /** For a batch that was refused. A producer sends it again if it was damaged on the way, and not if it is invalid. */
+    public static short ofBatch(ItemError error, ByteBuffer batch) {
+        short code = of(error.getReason(), error.getOutcome());
+        return code == INVALID_RECORD && new RecordBatch(batch).hasWrongChecksum() ? CORRUPT_MESSAGE : code;
+    }
+
+    /** A client repeats a write after the codes 19 and 20, and knows that it may have been stored after 20. */
+    public static short of(ErrorReason reason, WriteOutcome outcome) {
+        return switch (reason) {
+            case ERROR_REASON_NOT_LEADER -> NOT_LEADER_OR_FOLLOWER;
+            case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED, ERROR_REASON_PARTITION_NOT_FOUND ->
+                UNKNOWN_TOPIC_OR_PARTITION;
+            case ERROR_REASON_TOPIC_EXISTS -> TOPIC_ALREADY_EXISTS;
+            case ERROR_REASON_OFFSET_OUT_OF_RANGE -> OFFSET_OUT_OF_RANGE;
+            case ERROR_REASON_SEQUENCE_GAP -> OUT_OF_ORDER_SEQUENCE_NUMBER;
+            case ERROR_REASON_UNKNOWN_PRODUCER -> UNKNOWN_PRODUCER_ID;
+            case ERROR_REASON_PRODUCER_FENCED -> INVALID_PRODUCER_EPOCH;
+            case ERROR_REASON_RECORD_TOO_LARGE -> MESSAGE_TOO_LARGE;
+            case ERROR_REASON_INVALID_BATCH -> INVALID_RECORD;
+            case ERROR_REASON_INVALID_REQUEST -> INVALID_REQUEST;
+            case ERROR_REASON_DATA_DAMAGED, ERROR_REASON_DISK_FULL -> KAFKA_STORAGE_ERROR;
+            case ERROR_REASON_GROUP_NOT_FOUND -> GROUP_ID_NOT_FOUND;
+            case ERROR_REASON_GROUP_NOT_EMPTY -> NON_EMPTY_GROUP;
+            case ERROR_REASON_USER_NOT_FOUND -> RESOURCE_NOT_FOUND;
+            case ERROR_REASON_PERMISSION_DENIED, ERROR_REASON_UNAUTHENTICATED -> TOPIC_AUTHORIZATION_FAILED;
+            case ERROR_REASON_INTERNAL -> UNKNOWN_SERVER_ERROR;
+            default ->
+                outcome == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
+                        ? NOT_ENOUGH_REPLICAS
+                        : NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+        };
+    }
+}
