@@ -384,7 +384,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-          <configuration><systemPropertyVariables><holdfast.rounds>6</holdfast.rounds></systemPropertyVariables></configuration>
+          <configuration>
+            <!-- These tests measure times, so each needs the machine for itself. -->
+            <forkCount>1</forkCount>
+            <systemPropertyVariables><holdfast.rounds>6</holdfast.rounds></systemPropertyVariables>
+          </configuration>
         </plugin>
       </plugins></pluginManagement></build>
     </profile>
