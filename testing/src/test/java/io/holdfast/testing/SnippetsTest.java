@@ -2,90 +2,129 @@ package io.holdfast.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.net.URI;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java programs in the documentation compile. */
+/** Compiles the Java programs of the documentation, and runs them in their order on one node. */
 class SnippetsTest {
     private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    /** Classes of tests, and programs that need Docker or certificates. */
+    private static final Pattern ONLY_COMPILED = Pattern.compile("^@|HoldfastContainer|certificates");
 
-    /** What the snippets leave to their reader. */
-    private static final String CONTEXT = """
+    private static final String IMPORTS = """
+        package io.holdfast.testing;
+
         import io.holdfast.client.*;
-        import io.holdfast.testing.*;
         import java.nio.file.Path;
         import java.time.*;
         import java.util.List;
         import org.junit.jupiter.api.*;
         import org.junit.jupiter.api.extension.*;
-
-        abstract class Snippets {
-            HoldfastClient client;
-            Producer producer;
-            byte[] key;
-            byte[] value;
-            ProducerRecord event;
-            ProducerRecord payment;
-            ProducerRecord reminder;
-            abstract void count(Throwable failure);
-            abstract void charge(ReceivedRecord record);
-            abstract void note(ReceivedRecord record);
         """;
 
+    @TempDir
+    Path classes;
+
     @Test
-    void shouldCompile(@TempDir Path classes) throws IOException {
-        StringBuilder source = new StringBuilder(CONTEXT);
-        int found = 0;
-        for (String page : List.of("README.md", "docs/guide.md", "docs/security.md")) {
-            for (String snippet : snippets(Files.readString(Path.of("..").resolve(page)))) {
-                found++;
-                source.append(
-                        snippet.startsWith("@")
-                                ? snippet.replace("{ ... }", "{}").replace("class ", "static class ")
-                                : "void snippet" + found + "() throws Exception {\n" + snippet + "}\n");
+    void shouldRunTheProgramsOfTheReadme() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start()) {
+            assertThat(run("README.md", node)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void shouldRunTheProgramsOfTheGuide() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start();
+                HoldfastClient client = node.connect()) {
+            client.topics().create("orders", 1, 1);
+            client.topics().create("videos", 1, 1);
+            assertThat(run("docs/guide.md", node)).isGreaterThan(4);
+        }
+    }
+
+    @Test
+    void shouldCompileTheProgramsForSecuredClusters() throws Exception {
+        List<String> snippets = snippets("docs/security.md");
+        assertThat(snippets).isNotEmpty();
+        compile(snippets, "");
+    }
+
+    /** @return the number of programs that have run */
+    private int run(String page, EmbeddedNode node) throws Exception {
+        List<String> snippets = snippets(page);
+        compile(snippets, node.address());
+        int ran = 0;
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+            Class<? extends SnippetContext> type =
+                    loader.loadClass("io.holdfast.testing.Snippets").asSubclass(SnippetContext.class);
+            for (int i = 0; i < snippets.size(); i++) {
+                if (!ONLY_COMPILED.matcher(snippets.get(i)).find()) {
+                    run(type.getMethod("snippet" + i), type.getConstructor().newInstance(), node);
+                    ran++;
+                }
             }
         }
-        assertThat(found).isGreaterThan(4);
-
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter errors = new StringWriter();
-        JavaFileObject file = new Source(source.append("}\n").toString());
-        boolean compiled = compiler.getTask(
-                        errors, null, null, List.of("-proc:none", "-d", classes.toString()), null, List.of(file))
-                .call();
-
-        assertThat(compiled).as(errors.toString()).isTrue();
+        return ran;
     }
 
-    private static List<String> snippets(String page) {
-        List<String> snippets = new ArrayList<>();
-        SNIPPET.matcher(page).results().forEach(snippet -> snippets.add(snippet.group(1)));
-        return snippets;
+    /** Runs a program until it ends or has received a record. */
+    private static void run(Method snippet, SnippetContext context, EmbeddedNode node) throws InterruptedException {
+        try (HoldfastClient client = node.connect();
+                Producer producer = client.newProducer()) {
+            context.client = client;
+            context.producer = producer;
+            Thread program = new Thread(() -> {
+                try {
+                    snippet.invoke(context);
+                    context.outcome.complete(null);
+                } catch (ReflectiveOperationException e) {
+                    context.outcome.completeExceptionally(e);
+                }
+            });
+            program.start();
+            try {
+                context.outcome.join();
+            } finally {
+                program.interrupt();
+                program.join();
+            }
+        }
     }
 
-    private static final class Source extends SimpleJavaFileObject {
-        private final String text;
+    private static List<String> snippets(String page) throws IOException {
+        return SNIPPET.matcher(Files.readString(Path.of("..").resolve(page)))
+                .results()
+                .map(snippet -> snippet.group(1))
+                .toList();
+    }
 
-        Source(String text) {
-            super(URI.create("string:///Snippets.java"), Kind.SOURCE);
-            this.text = text;
+    private void compile(List<String> snippets, String address) throws IOException {
+        StringBuilder source = new StringBuilder(IMPORTS).append("public class Snippets extends SnippetContext {\n");
+        for (int i = 0; i < snippets.size(); i++) {
+            String snippet = snippets.get(i).replace("127.0.0.1:7400", address).replace("System.out.println", "note");
+            source.append(
+                    snippet.startsWith("@")
+                            ? snippet.replace("{ ... }", "{}").replace("class ", "static class ")
+                            : "public void snippet" + i + "() throws Exception {\n" + snippet + "}\n");
         }
-
-        @Override
-        public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-        }
+        Path file = Files.writeString(classes.resolve("Snippets.java"), source.append("}\n"));
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int exit = ToolProvider.getSystemJavaCompiler()
+                .run(null, null, errors, "-proc:none", "-d", classes.toString(), file.toString());
+        assertThat(exit).as(errors.toString(StandardCharsets.UTF_8)).isZero();
     }
 }

@@ -1,0 +1,35 @@
+package io.holdfast.testing;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ReceivedRecord;
+import java.util.concurrent.CompletableFuture;
+
+/** What the programs in the documentation leave to their reader. {@link SnippetsTest} makes them methods of a subclass. */
+public abstract class SnippetContext {
+    /** Completes when the program has ended or has received a record. */
+    final CompletableFuture<Void> outcome = new CompletableFuture<>();
+
+    protected final byte[] key = {1};
+    protected final byte[] value = {2};
+    protected final ProducerRecord event = ProducerRecord.of("orders", key, value);
+    protected final ProducerRecord payment = event;
+    protected final ProducerRecord reminder = event;
+    protected HoldfastClient client;
+    protected Producer producer;
+
+    protected void count(Throwable failure) {
+        if (failure != null) {
+            outcome.completeExceptionally(failure);
+        }
+    }
+
+    protected void charge(ReceivedRecord record) {
+        note(record);
+    }
+
+    protected void note(Object record) {
+        outcome.complete(null);
+    }
+}
