@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.Main;
 import io.holdfast.cli.local.LocalCluster;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +36,19 @@ class ChaosIT {
         int exit = Main.execute(command.toArray(new String[0]));
 
         assertThat(exit).as("exit code; reports and logs are in " + out).isZero();
+        assertThat(CommandLineRun.run(0, "chaos", "list")).contains("partition-then-power");
+        assertThat(Main.execute(verifyCommand(out))).as("exit code of verify").isZero();
         LocalCluster.deleteTree(out);
+    }
+
+    /** Judges a history of the run again. */
+    private static String[] verifyCommand(Path out) throws IOException {
+        try (Stream<Path> files = Files.walk(out)) {
+            Path history = files.filter(file -> file.toString().endsWith(".jsonl"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+            return new String[] {"verify", history.toString()};
+        }
     }
 }

@@ -19,16 +19,15 @@ class DocumentedTasksTest {
     /** Commands in sentences and tables. One or two words are only the name of a command. */
     private static final Pattern INLINE = Pattern.compile("`(holdfast [^` ]+ [^` ]+ [^`]+)`");
 
-    /** Commands that need more than one node without certificates. Other tests run them with their own arguments. */
+    /** Commands that need more than one node without certificates, and the tests that run them. */
     private static final Pattern ELSEWHERE = Pattern.compile(String.join(
             "|",
-            "node (cordon|drain|uncordon|remove|replace)|--replicas", // NodeChangesIT
-            "certificate create|--certificates|context add|--secure", // SecuredClusterIT, SecuringIT
+            "node (cordon|drain|uncordon|remove|replace)|--replicas|holdfast (up|down)\\b", // DocumentedClusterIT
+            "certificate create|--certificates|context add", // DocumentedClusterIT
             "s3://", // BucketIT
-            "holdfast doctor", // DoctorIT; its result depends on the machine
-            "holdfast (up|down)\\b", // they start and stop processes
-            "--password-prompt", // needs a terminal
-            "LEASE|TOPIC|\\.\\.\\.")); // placeholders
+            "holdfast doctor")); // DoctorIT; its result depends on the machine
+
+    private static final Pattern LEASE = Pattern.compile("\"lease\":\\s*\"([^\"]+)\"");
 
     private final Instant beforeTheBackups = Instant.now();
 
@@ -50,6 +49,26 @@ class DocumentedTasksTest {
         assertThat(run("security.md", "topic create invoices")).isGreaterThan(8);
     }
 
+    @Test
+    void shouldRunTheBenchmarks() throws Exception {
+        assertThat(run("performance.md", "topic list")).isGreaterThan(4);
+    }
+
+    @Test
+    void shouldApplyTheFileWithTopicsAndGroups() throws Exception {
+        String page = Files.readString(Path.of("..", "docs", "operating.md"));
+        int from = page.indexOf("    topics:\n");
+        Files.writeString(
+                folder.resolve("cluster.yaml"),
+                page.substring(from, page.indexOf("\n\n", from)).stripIndent());
+        try (EmbeddedNode node = EmbeddedNode.start();
+                HoldfastClient client = node.connect()) {
+            run("holdfast apply -f cluster.yaml", node);
+            assertThat(client.queueGroups().list("orders")).hasSize(1);
+            assertThat(client.consumerGroups().list()).hasSize(1);
+        }
+    }
+
     /** @return the number of commands that have run */
     private int run(String page, String preparation) throws Exception {
         List<String> commands = commands(page);
@@ -63,7 +82,7 @@ class DocumentedTasksTest {
             }
             for (String command : commands) {
                 run(command, node);
-                if (command.contains("--partitions")) {
+                if (command.contains("topic update") && command.contains("--partitions")) {
                     awaitSplit(node);
                 }
             }
@@ -101,6 +120,14 @@ class DocumentedTasksTest {
                 .replaceFirst("--at \\S+", "--at " + beforeTheBackups)
                 .replace("--partitions 32", "--partitions 2") // for speed
                 .replace("queue purge", "queue purge --yes")
+                .replace("--partitions 1000", "--partitions 4 --members 2")
+                .replace(" --rate 1000", "")
+                .replaceFirst("bench (produce|e2e|queue)", "$0 -s 1 --warm-up 0 --rate 100") // late records count too
+                .replace("bench consume", "bench consume -s 10 --warm-up 0")
+                .replace("latency.svg", folder.resolve("latency.svg").toString())
+                .replace("TOPIC", "orders")
+                .replace("PARTITION OFFSET", "0 1")
+                .replace("LEASE", line.contains("LEASE") ? lease(node) : "")
                 .replace(" --follow", ""));
         if (line.contains("backup list") || line.contains("backup verify")) {
             command.run();
@@ -114,5 +141,12 @@ class DocumentedTasksTest {
         } else {
             command.with("--address", node.address()).run(line.contains("# no:") ? 1 : 0);
         }
+    }
+
+    private static String lease(EmbeddedNode node) {
+        String printed = ShellLine.of("holdfast queue poll orders billing")
+                .with("--address", node.address())
+                .run();
+        return LEASE.matcher(printed).results().findFirst().orElseThrow().group(1);
     }
 }

@@ -23,7 +23,8 @@ class HttpExamplesTest {
     @Test
     void shouldRunTheExamples(@TempDir Path data) throws Exception {
         assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "needs curl");
-        List<String> examples = Files.readAllLines(Path.of("..", "docs", "http.md")).stream()
+        List<String> lines = Files.readAllLines(Path.of("..", "docs", "http.md"));
+        List<String> examples = lines.stream()
                 .filter(line -> line.startsWith("    curl ") && line.contains("localhost:7402"))
                 .map(String::trim)
                 .toList();
@@ -43,6 +44,10 @@ class HttpExamplesTest {
                 token = leased.find() ? leased.group(1) : token;
             }
             assertThat(token).isNotEmpty();
+            int failing = lines.indexOf("    $ curl localhost:7402/v1/topics/nothing");
+            assertThat(run(lines.get(failing).replace("$ curl localhost", "curl -sS " + host), false)
+                            .trim())
+                    .isEqualTo(lines.get(failing + 1).trim());
         }
     }
 

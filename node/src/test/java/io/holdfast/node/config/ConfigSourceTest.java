@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,22 @@ class ConfigSourceTest {
         }
         defaults.remove(Setting.SECURITY.key()); // takes the place of the section
         assertThat(documented).isEqualTo(defaults);
+    }
+
+    @Test
+    void shouldAcceptTheFilesThatTheGuideForOperatorsShows() throws Exception {
+        List<String> files = Pattern.compile("(?m)^ +node:\\n(?: +\\S.*\\n)+")
+                .matcher(Files.readString(Path.of("../docs/operating.md")))
+                .results()
+                .map(found -> found.group().stripTrailing().stripIndent())
+                .toList();
+        assertThat(files).hasSize(2);
+        assertThat(ConfigSource.load(write(files.get(0)), Map.of(), List.of()).nodeId())
+                .isEqualTo(1);
+        // The second shows only what is different for a new node.
+        assertThat(ConfigSource.load(write(files.get(1)), Map.of(), List.of("security=insecure"))
+                        .nodeId())
+                .isEqualTo(4);
     }
 
     @Test
