@@ -72,6 +72,15 @@ class KafkaAdminIT extends KafkaCluster {
         admin.incrementalAlterConfigs(Map.of(topic(topic), changes)).all().get();
     }
 
+    /** The admin client asks any node, and gives up if that one does not know a topic yet. */
+    private static void refreshMetadata() {
+        for (int node = 1; node <= 3; node++) {
+            TopicServiceGrpc.newBlockingStub(cluster.channel(node))
+                    .listTopics(
+                            ListTopicsRequest.newBuilder().setLinearizable(true).build());
+        }
+    }
+
     private static ConfigResource topic(String name) {
         return new ConfigResource(ConfigResource.Type.TOPIC, name);
     }
@@ -116,11 +125,7 @@ class KafkaAdminIT extends KafkaCluster {
         client.topics().create("paged-a", 3, 3);
         client.topics().create("paged-b", 1, 3);
         client.topics().create("paged-c", 2, 3);
-        for (int node = 1; node <= 3; node++) { // the admin client asks any node
-            TopicServiceGrpc.newBlockingStub(cluster.channel(node))
-                    .listTopics(
-                            ListTopicsRequest.newBuilder().setLinearizable(true).build());
-        }
+        refreshMetadata();
         var found = admin.describeTopics(
                         List.of("paged-c", "paged-a", "paged-absent", "paged-b"),
                         new DescribeTopicsOptions().partitionSizeLimitPerResponse(2))
@@ -257,6 +262,7 @@ class KafkaAdminIT extends KafkaCluster {
     @Test
     void shouldFindRecordsByTheTimesThatProducersGave() throws Exception {
         client.topics().create("dated", 1, 3);
+        refreshMetadata();
         TopicPartition partition = new TopicPartition("dated", 0);
         assertThat(offset(partition, OffsetSpec.maxTimestamp()).offset()).isEqualTo(-1);
         try (KafkaProducer<String, String> producer =

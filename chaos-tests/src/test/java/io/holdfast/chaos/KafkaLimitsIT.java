@@ -26,6 +26,10 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -254,6 +258,26 @@ class KafkaLimitsIT extends KafkaCluster {
                     .partitionResponses()
                     .get(0)
                     .errorCode());
+        }
+    }
+
+    /** Each lookup by time reads at least one batch. */
+    @Test
+    void shouldSearchAPartitionOnlyOnceForARequest() throws Exception {
+        client.topics().create("searched", 1, 1);
+        assertThat(produceError("searched", batch())).isEqualTo(Errors.NONE);
+        ListOffsetsRequestData request = new ListOffsetsRequestData()
+                .setTopics(List.of(new ListOffsetsTopic()
+                        .setName("searched")
+                        .setPartitions(Collections.nCopies(3, new ListOffsetsPartition()))));
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, request);
+            assertThat(socket.receive(VERSION, new ListOffsetsResponseData())
+                            .topics()
+                            .get(0)
+                            .partitions())
+                    .extracting(one -> Errors.forCode(one.errorCode()))
+                    .containsExactlyInAnyOrder(Errors.NONE, Errors.INVALID_REQUEST, Errors.INVALID_REQUEST);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.kafka.log;
 
 import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -18,8 +19,12 @@ import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -33,23 +38,28 @@ public final class KafkaOffsetLookup {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
     private static final long LARGEST_TIME = -3;
-    /** How much one request may read to find records by their time. Its partitions get equal shares. */
+    /** How much one request may read and decode to find records by their time. Its partitions get equal shares. */
     private static final int SEARCH_BYTES_MAX = 64 << 20;
 
     private final NodeContext node;
     private final GatewayOperations operations;
+    /** Runs one search at a time, so that searches cannot take all threads for requests. */
+    private final Executor searches;
 
     public KafkaOffsetLookup(NodeContext node, GatewayOperations operations) {
         this.node = node;
         this.operations = operations;
+        this.searches = MoreExecutors.newSequentialExecutor(node.executor());
     }
 
     public CompletableFuture<ListOffsetsResponseData> listOffsets(
             RequestContext context, ListOffsetsRequestData request) {
-        int partitions = request.topics().stream()
-                .mapToInt(topic -> topic.partitions().size())
-                .sum();
-        int searchBytes = Math.max(1, SEARCH_BYTES_MAX / Math.max(1, partitions));
+        long searching = request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(one -> isSearch(one.timestamp()))
+                .count();
+        int searchBytes = (int) Math.max(1, SEARCH_BYTES_MAX / Math.max(1, searching));
+        Set<TopicPartition> named = new HashSet<>();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         List<CompletableFuture<Boolean>> lookups = new ArrayList<>();
         for (ListOffsetsTopic topic : request.topics()) {
@@ -60,12 +70,14 @@ public final class KafkaOffsetLookup {
                         .setTopic(topic.name())
                         .setPartition(one.partitionIndex())
                         .build();
-                lookups.add(find(context, partition, one.timestamp(), searchBytes)
-                        .handle((found, failure) -> {
-                            synchronized (answers) {
-                                return answers.partitions().add(answer(one, found, failure));
-                            }
-                        }));
+                CompletableFuture<Found> lookup = named.add(partition)
+                        ? find(context, partition, one.timestamp(), searchBytes)
+                        : CompletableFuture.failedFuture(Refusal.invalid("name each partition only once"));
+                lookups.add(lookup.handle((found, failure) -> {
+                    synchronized (answers) {
+                        return answers.partitions().add(answer(one, found, failure));
+                    }
+                }));
             }
         }
         return GrpcFutures.all(lookups).thenApply(ok -> response);
@@ -77,7 +89,7 @@ public final class KafkaOffsetLookup {
                 new ListOffsetsPartitionResponse().setPartitionIndex(asked.partitionIndex());
         return failure == null
                 ? answer.setOffset(found.offset()).setTimestamp(found.timeMs())
-                : answer.setErrorCode(KafkaErrors.ofRead(failure));
+                : answer.setErrorCode(KafkaErrors.ofLookup(failure));
     }
 
     private CompletableFuture<Found> find(
@@ -91,15 +103,24 @@ public final class KafkaOffsetLookup {
         }
         // The lookup also confirms that the replica has all committed records.
         CompletableFuture<Long> offset = lookUp(operations, context, partition, start(time));
-        if (time == LATEST || time == EARLIEST) {
+        if (!isSearch(time)) {
             return offset.thenApply(found -> new Found(found, Found.NONE.timeMs()));
         }
         RecordTimes times = new RecordTimes(replica.log(), searchBytes);
         return offset.thenApplyAsync(
-                found -> time == LARGEST_TIME
-                        ? times.newest(replica.log()::offsetKeeping, found)
-                        : times.firstFrom(time, found, replica.highWatermark()),
-                node.executor());
+                found -> {
+                    if (context.isCancelled()) {
+                        throw new CancellationException();
+                    }
+                    return time == LARGEST_TIME
+                            ? times.newest(replica.log()::offsetKeeping, found)
+                            : times.firstFrom(time, found, replica.highWatermark());
+                },
+                searches);
+    }
+
+    private static boolean isSearch(long time) {
+        return time != LATEST && time != EARLIEST;
     }
 
     /** The offset after the last record of a partition. */

@@ -4,29 +4,38 @@ import io.holdfast.consensus.component.ReadableLog;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds records by the times that their producers gave them. A log has no index of these times, so a search reads batches, up to a limit.
- * For one search, on a thread that may wait for the disk.
+ * It decodes only batches whose header has a fitting time, or none: some clients write -1 there. For one search, on a thread that may wait
+ * for the disk.
  */
 final class RecordTimes {
     /** Most searches end in their first batch. */
     private static final int FIRST_READ_BYTES = 16 << 10;
 
     private static final int READ_BYTES = 1 << 20;
+    /** What a decoded record counts besides its key, value and headers. */
+    private static final int RECORD_BYTES = 32;
 
     private final ReadableLog log;
     private final int bytesMax;
-    private long bytesRead;
-    private Found found = Found.NONE;
+    private final Deque<RecordBatch> unexamined = new ArrayDeque<>();
+    /** Bytes that were examined, and bytes that were decoded. */
+    private long bytesSpent;
 
     /** A record and its time in ms. */
     record Found(long offset, long timeMs) {
         static final Found NONE = new Found(-1, -1);
     }
 
-    /** @param bytesMax how much the search may read. It reads at least one batch */
+    /** @param bytesMax how much the search may read and decode. It examines at least one batch */
     RecordTimes(ReadableLog log, int bytesMax) {
         this.log = log;
         this.bytesMax = bytesMax;
@@ -37,14 +46,19 @@ final class RecordTimes {
      * that it has not examined: a reader that starts there misses no such record.
      */
     Found firstFrom(long timeMs, long from, long end) {
-        long next = from;
-        while (next < end && found == Found.NONE) {
-            if (bytesRead >= bytesMax) {
-                return new Found(next, timeMs);
+        for (RecordBatch batch = next(from, end); batch != null; batch = next(after(batch), end)) {
+            if (batch.maxTimestampMs() < 0 || batch.maxTimestampMs() >= timeMs) {
+                for (Found record : decode(batch, from)) {
+                    if (record.timeMs >= timeMs) {
+                        return record;
+                    }
+                }
             }
-            next = examine(next, end, timeMs, false);
+            if (bytesSpent >= bytesMax && after(batch) < end) {
+                return new Found(after(batch), timeMs);
+            }
         }
-        return found;
+        return Found.NONE;
     }
 
     /**
@@ -53,45 +67,70 @@ final class RecordTimes {
      * @param keeping gives the offset from which on the log has at most so many bytes
      */
     Found newest(LongUnaryOperator keeping, long end) {
-        long until = end;
         // The last batch may be larger than the limit, and compaction may have removed the last records.
-        for (long bytes = bytesMax; found == Found.NONE && until > log.startOffset(); bytes *= 2) {
-            long from = Math.min(keeping.applyAsLong(bytes), until);
-            for (long next = from; next < until; ) {
-                next = examine(next, until, 0, true);
+        for (long bytes = bytesMax; ; bytes *= 2) {
+            long from = Math.min(keeping.applyAsLong(bytes), end);
+            RecordBatch newest = newestBatch(from, end);
+            if (newest != null) {
+                return newestRecord(newest, from);
             }
-            until = from;
-        }
-        return found;
-    }
-
-    /**
-     * Reads some batches, and looks for records that have a time or a later one.
-     *
-     * @param wantsNewest whether a newer record replaces one that was found
-     * @return the offset at which to continue
-     */
-    private long examine(long from, long until, long timeMs, boolean wantsNewest) {
-        LogSlice slice = log.read(from, until, Math.min(bytesMax, bytesRead == 0 ? FIRST_READ_BYTES : READ_BYTES));
-        bytesRead += slice.bytes().remaining();
-        int position = slice.bytes().position();
-        for (BatchEntry entry : slice.batches()) {
-            RecordBatch batch = new RecordBatch(slice.bytes().slice(position, entry.batchBytes()));
-            position += entry.batchBytes();
-            // Some clients leave the largest time of a batch at -1.
-            if (batch.maxTimestampMs() < 0 || replaces(batch.maxTimestampMs(), timeMs, wantsNewest)) {
-                batch.forEachStored((int) Math.max(0, from - batch.baseOffset()), (delta, record) -> {
-                    long offset = batch.baseOffset() + delta;
-                    if (offset >= from && replaces(record.timestampMs(), timeMs, wantsNewest)) {
-                        found = new Found(offset, record.timestampMs());
-                    }
-                });
+            if (from <= log.startOffset()) {
+                return Found.NONE;
             }
         }
-        return slice.batches().isEmpty() ? until : slice.nextOffset();
     }
 
-    private boolean replaces(long candidateMs, long timeMs, boolean wantsNewest) {
-        return candidateMs >= timeMs && (found == Found.NONE || (wantsNewest && candidateMs > found.timeMs()));
+    /** If no header has a time, this is the last batch. */
+    private @Nullable RecordBatch newestBatch(long from, long end) {
+        RecordBatch newest = null;
+        long newestMs = -1;
+        for (RecordBatch batch = next(from, end); batch != null; batch = next(after(batch), end)) {
+            boolean isTrimmed = batch.baseOffset() < from;
+            long timeMs = isTrimmed ? newestRecord(batch, from).timeMs : batch.maxTimestampMs();
+            if (timeMs > newestMs || newestMs < 0) {
+                newest = batch;
+                newestMs = timeMs;
+            }
+        }
+        return newest;
+    }
+
+    private Found newestRecord(RecordBatch batch, long from) {
+        Found newest = Found.NONE;
+        for (Found record : decode(batch, from)) {
+            newest = record.timeMs > newest.timeMs ? record : newest;
+        }
+        return newest;
+    }
+
+    /** The next batch, which has this offset or later ones; null at the end. */
+    private @Nullable RecordBatch next(long offset, long end) {
+        if (unexamined.isEmpty() && offset < end) {
+            LogSlice slice = log.read(offset, end, Math.min(bytesMax, bytesSpent == 0 ? FIRST_READ_BYTES : READ_BYTES));
+            int position = slice.bytes().position();
+            for (BatchEntry entry : slice.batches()) {
+                unexamined.add(new RecordBatch(slice.bytes().slice(position, entry.batchBytes())));
+                position += entry.batchBytes();
+            }
+        }
+        RecordBatch batch = unexamined.poll();
+        bytesSpent += batch == null ? 0 : batch.sizeInBytes();
+        return batch;
+    }
+
+    private static long after(RecordBatch batch) {
+        return batch.baseOffset() + batch.offsetCount();
+    }
+
+    /** The records of a batch from an offset on. */
+    private List<Found> decode(RecordBatch batch, long from) {
+        List<Found> records = new ArrayList<>();
+        batch.forEachStored((int) Math.max(0, from - batch.baseOffset()), (delta, record) -> {
+            bytesSpent += RECORD_BYTES + record.sizeInBytes();
+            if (batch.baseOffset() + delta >= from) {
+                records.add(new Found(batch.baseOffset() + delta, record.timestampMs()));
+            }
+        });
+        return records;
     }
 }

@@ -99,6 +99,12 @@ public final class KafkaErrors {
         return code == NOT_ENOUGH_REPLICAS || code == NOT_ENOUGH_REPLICAS_AFTER_APPEND ? NOT_LEADER_OR_FOLLOWER : code;
     }
 
+    /** For lookups of offsets. If records were deleted during a search, the client must repeat it. */
+    public static short ofLookup(Throwable failure) {
+        short code = ofRead(failure);
+        return code == OFFSET_OUT_OF_RANGE ? NOT_LEADER_OR_FOLLOWER : code;
+    }
+
     /** For the fetches of share groups. A group that is deleted meanwhile is created again by the next one. */
     public static short ofLease(Throwable failure) {
         short code = ofRead(failure);

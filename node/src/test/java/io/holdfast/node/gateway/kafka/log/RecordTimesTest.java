@@ -38,6 +38,19 @@ class RecordTimesTest {
         assertThat(new RecordTimes(log, 1).newest(log::keeping, 2)).isEqualTo(new Found(1, 20));
     }
 
+    /** A small batch can be large when it is decompressed. */
+    @Test
+    void shouldCountWhatItDecodes() {
+        Log log = new Log(-1, -1, -1, -1);
+        assertThat(new RecordTimes(log, 3 * BATCH_BYTES).firstFrom(45, 0, 4)).isEqualTo(new Found(2, 45));
+    }
+
+    @Test
+    void shouldNotReadTheWholeLogIfItsLastRecordsHaveNoTime() {
+        Log log = new Log(10, -1, -1, -1);
+        assertThat(new RecordTimes(log, BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(Found.NONE);
+    }
+
     /** Has a batch with one record for each time, and returns one batch at a time. */
     private record Log(long... times) implements ReadableLog {
         static ByteBuffer batch(long offset, long time) {
