@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If no entry is in flight, an append is written at once. Otherwise appends wait until that entry is done, or until there are enough
  *   for a large entry.
+ *   <li>Large appends from a gateway wait briefly for the rest of their producer's window ({@link WindowRefill}).
  *   <li>A command is written at once. Small waiting appends share its entry.
  *   <li>An entry of small appends includes the commands that are ready, and those that lease the appended records.
  *   <li>While the processors are busy, partitions take turns ({@link EntryPacing}), and small appends may wait for the next command
@@ -44,6 +45,7 @@ public final class EntryBatcher implements EntryProposer {
     private final EntryEncoder encoder;
     private final List<CommandSource> sources = new CopyOnWriteArrayList<>();
     private final AppendRhythm rhythm = new AppendRhythm();
+    private final WindowRefill refill;
     private int entriesInFlight;
     private boolean proposing;
     /** The first waiting append was too large to share the entry of a command. */
@@ -70,6 +72,7 @@ public final class EntryBatcher implements EntryProposer {
             EntryEncoder encoder) {
         this.raft = raft;
         this.pacing = pacing;
+        this.refill = pacing.newRefill();
         this.entryBytesMax = entryBytesMax;
         this.appends = new AppendQueue(partitionBudget, nodeBudget);
         this.encoder = encoder;
@@ -144,6 +147,9 @@ public final class EntryBatcher implements EntryProposer {
                 if (appends.bytesWaiting() < LARGE_ENTRY_BYTES && waitsForCommand()) {
                     return proposed;
                 }
+                if (refill.waits(appends.bytesWaiting(), this::proposeAppends)) {
+                    return proposed;
+                }
                 permit = pacing.tryAcquire(this::takeTurn);
                 if (permit == null) {
                     awaitsTurn = true;
@@ -210,6 +216,7 @@ public final class EntryBatcher implements EntryProposer {
 
     private List<Pending> takeAppends(int bytesMax) {
         passedOver = false;
+        refill.proposed();
         List<Pending> batches = appends.take(bytesMax);
         if (areSmall(batches)) { // commands share only small entries
             rhythm.beat(System.nanoTime());
@@ -304,6 +311,9 @@ public final class EntryBatcher implements EntryProposer {
             @Nullable Throwable failure) {
         synchronized (this) {
             entriesInFlight--;
+            if (!batches.isEmpty() && batches.get(0).append().terms().isAdmitted()) {
+                refill.answered(appends.bytes());
+            }
         }
         appends.complete(batches, reply, failure);
         if (reply != null && reply.getComponentsCount() == commands.size()) {

@@ -66,6 +66,11 @@ public final class EntryPacing {
                 () -> Integer.MAX_VALUE, new SharedEntries(1, () -> false, System::nanoTime), System::nanoTime, timer);
     }
 
+    /** For one partition, with the clock of this pacing. */
+    WindowRefill newRefill() {
+        return new WindowRefill(nanos, timer);
+    }
+
     /** Records that a partition writes an entry for a queue command. */
     void commanded(Object partition) {
         sharedEntries.commanded(partition);

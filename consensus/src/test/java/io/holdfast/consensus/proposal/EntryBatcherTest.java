@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** Which appends and commands share an entry, and what becomes of those that wait. */
 class EntryBatcherTest {
+    private static final long ENTRY_NANOS = WindowRefill.WAIT_NANOS_MAX / 2;
+
     private final List<PartitionCommand> proposed = new ArrayList<>();
     private final List<CompletableFuture<PartitionReply>> replies = new ArrayList<>();
     private final ByteBudget budget = new ByteBudget(1 << 20);
@@ -469,5 +471,60 @@ class EntryBatcherTest {
                 .as("a partition with a write under way may not rest")
                 .isFalse();
         assertThat(proposed).hasSize(1);
+    }
+
+    @Test
+    void shouldWriteTheWindowOfAGatewaysProducerAsOneEntry() {
+        sendWindowAndAnswerItsFirstBatch(true, 60_000);
+        assertThat(batchesPerEntry()).containsExactly(1);
+
+        batcher.append(batch(5, 60_000, true));
+
+        assertThat(batchesPerEntry()).containsExactly(1, 5);
+    }
+
+    @Test
+    void shouldNotWaitLongerForAWindowThanTheLastEntryHasTaken() {
+        sendWindowAndAnswerItsFirstBatch(true, 60_000);
+
+        now += ENTRY_NANOS - 1;
+        timed.remove(0).run();
+        assertThat(batchesPerEntry()).containsExactly(1);
+        now += 1;
+        timed.remove(0).run();
+
+        assertThat(batchesPerEntry()).containsExactly(1, 4);
+    }
+
+    @Test
+    void shouldNotWaitForAWindowOfSmallBatches() {
+        sendWindowAndAnswerItsFirstBatch(true, 1_000);
+        assertThat(batchesPerEntry()).containsExactly(1, 4);
+    }
+
+    @Test
+    void shouldNotWaitForTheWindowsOfOtherProducers() {
+        sendWindowAndAnswerItsFirstBatch(false, 60_000);
+        assertThat(batchesPerEntry()).containsExactly(1, 4);
+    }
+
+    private void sendWindowAndAnswerItsFirstBatch(boolean isOfGateway, int batchBytes) {
+        batcher.release();
+        for (int i = 0; i < 5; i++) {
+            batcher.append(batch(i, batchBytes, isOfGateway));
+        }
+        now += ENTRY_NANOS;
+        replies.get(0).complete(PartitionReply.getDefaultInstance());
+    }
+
+    private static BatchAppend batch(long sequence, int bytes, boolean isOfGateway) {
+        BatchAppend batch = batch(sequence, bytes);
+        return new BatchAppend(batch.bytes(), batch.sequence(), batch.terms().withAdmitted(isOfGateway));
+    }
+
+    private List<Integer> batchesPerEntry() {
+        return proposed.stream()
+                .map(entry -> entry.getAppend().getBatchesCount())
+                .toList();
     }
 }
