@@ -91,6 +91,24 @@ class KafkaClientsIT extends KafkaCluster {
         }
     }
 
+    /** Batches of this size wait for their producer's window, and the node reads ahead for the consumer. */
+    @Test
+    void shouldWriteAndReadMegabytesInOrder() throws Exception {
+        client.topics().create("bulk", 1, 3);
+        List<String> values =
+                values(400).stream().map(value -> value + "x".repeat(20_000)).toList();
+        try (KafkaProducer<String, String> producer = producer(Map.of("batch.size", 65_536))) {
+            values.forEach(
+                    value -> producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>("bulk", value)));
+        }
+        try (KafkaConsumer<String, String> consumer = consumer(Map.of("auto.offset.reset", "earliest"))) {
+            consumer.assign(List.of(new TopicPartition("bulk", 0)));
+            assertThat(poll(consumer, values.size()).equals(values))
+                    .as("the same values")
+                    .isTrue();
+        }
+    }
+
     @Test
     void shouldCreateTopicsThatAProducerNames() throws Exception {
         send("sudden", 3);

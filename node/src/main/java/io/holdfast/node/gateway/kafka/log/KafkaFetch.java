@@ -2,8 +2,11 @@ package io.holdfast.node.gateway.kafka.log;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.log.ReadAhead.Place;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.request.Need;
@@ -24,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -46,15 +50,23 @@ public final class KafkaFetch {
 
     private static final int RESPONSE_BYTES_MAX = 8 << 20;
     private static final int WAIT_MS_MAX = 30_000;
+    /** Memory for records that were read ahead, for all consumers. */
+    private static final int AHEAD_BYTES_MAX = 32 << 20;
+    /** Smaller reads are too fast to gain from reading ahead. */
+    private static final int LARGE_READ_BYTES = 256 << 10;
 
     private final NodeContext node;
     private final GatewayOperations operations;
     private final KafkaTopicIds ids;
+    private final ReadAhead ahead;
 
     public KafkaFetch(NodeContext node, GatewayOperations operations) {
         this.node = node;
         this.operations = operations;
         this.ids = new KafkaTopicIds(node.state());
+        Limits limits = node.config().limits();
+        int readsMax = AHEAD_BYTES_MAX / Math.max(limits.readBytesMax(), limits.batchBytesMax());
+        this.ahead = new ReadAhead(readsMax, node.executor(), node.timer());
     }
 
     public CompletableFuture<FetchResponseData> fetch(RequestContext context, FetchRequestData request, short version) {
@@ -135,7 +147,6 @@ public final class KafkaFetch {
         if (topic.equals(UNKNOWN_TOPIC)) {
             return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID));
         }
-        CompletableFuture<ReadResponse> response;
         try {
             node.access().check(context.principal(), Need.topic(Action.ACTION_CONSUME, topic));
             TopicPartition partition = TopicPartition.newBuilder()
@@ -143,36 +154,59 @@ public final class KafkaFetch {
                     .setPartition(asked.partition())
                     .build();
             PartitionReplica replica = LedReplicas.find(node.state(), partition);
-            if (left.get() <= 0 || asked.fetchOffset() == replica.highWatermark()) {
-                return CompletableFuture.completedFuture(answer.setHighWatermark(replica.highWatermark())
-                        .setLastStableOffset(replica.highWatermark())
-                        .setLogStartOffset(replica.log().startOffset()));
+            long offset = asked.fetchOffset();
+            if (left.get() <= 0 || offset == replica.highWatermark()) {
+                return CompletableFuture.completedFuture(withOffsets(answer, replica));
             }
-            ReadRequest request = ReadRequest.newBuilder()
-                    .setPartition(partition)
-                    .setStart(Start.newBuilder().setOffset(asked.fetchOffset()))
-                    .setConsistency(consistency(asked.fetchOffset() <= replica.highWatermark()))
-                    .setFormat(ReadFormat.READ_FORMAT_BATCHES)
-                    .setBytesMax(Math.max(1, Math.min(left.get(), asked.partitionMaxBytes())))
-                    .build();
-            response = operations.unary(LogServiceGrpc.getReadMethod()).run(context, request);
+            int bytesMax = Math.max(1, Math.min(left.get(), asked.partitionMaxBytes()));
+            return read(context, partition, replica, offset, bytesMax)
+                    .thenApply(found -> {
+                        left.addAndGet(-found.getBatches().size());
+                        return withOffsets(answer, replica)
+                                .setRecords(
+                                        found.getBatches().isEmpty() && found.getNextOffset() > offset
+                                                ? nothing(offset, found.getNextOffset())
+                                                : MemoryRecords.readableRecords(
+                                                        found.getBatches().asReadOnlyByteBuffer()));
+                    })
+                    .exceptionally(failure -> answer.setErrorCode(KafkaErrors.ofRead(failure)));
         } catch (RuntimeException e) {
-            response = CompletableFuture.failedFuture(e);
+            return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.ofRead(e)));
         }
-        return response.handle((found, failure) -> {
-            if (failure != null) {
-                return answer.setErrorCode(KafkaErrors.ofRead(failure));
-            }
-            left.addAndGet(-found.getBatches().size());
-            return answer.setHighWatermark(found.getHighWatermark())
-                    .setLastStableOffset(found.getHighWatermark())
-                    .setLogStartOffset(found.getLogStartOffset())
-                    .setRecords(
-                            found.getBatches().isEmpty() && found.getNextOffset() > asked.fetchOffset()
-                                    ? nothing(asked.fetchOffset(), found.getNextOffset())
-                                    : MemoryRecords.readableRecords(
-                                            found.getBatches().asReadOnlyByteBuffer()));
-        });
+    }
+
+    private static PartitionData withOffsets(PartitionData answer, PartitionReplica replica) {
+        long end = replica.highWatermark();
+        return answer.setHighWatermark(end)
+                .setLastStableOffset(end)
+                .setLogStartOffset(replica.log().startOffset());
+    }
+
+    /** Reads records, and reads ahead if the consumer is far behind. */
+    private CompletableFuture<ReadResponse> read(
+            RequestContext context, TopicPartition partition, PartitionReplica replica, long offset, int bytesMax) {
+        LongFunction<CompletableFuture<ReadResponse>> from = start -> operations.call(
+                context,
+                LogServiceGrpc.getReadMethod(),
+                ReadRequest.newBuilder()
+                        .setPartition(partition)
+                        .setStart(Start.newBuilder().setOffset(start))
+                        .setConsistency(consistency(start <= replica.highWatermark()))
+                        .setFormat(ReadFormat.READ_FORMAT_BATCHES)
+                        .setBytesMax(bytesMax)
+                        .build());
+        if (offset < replica.log().startOffset()) { // deleted, even if it was read ahead
+            return from.apply(offset);
+        }
+        GroupId group = replica.group().group();
+        return ahead.takeOr(new Place(group, offset), bytesMax, () -> from.apply(offset))
+                .thenApply(found -> {
+                    long next = found.getNextOffset();
+                    if (found.getBatches().size() >= LARGE_READ_BYTES && next < found.getHighWatermark()) {
+                        ahead.start(new Place(group, next), bytesMax, () -> from.apply(next));
+                    }
+                    return found;
+                });
     }
 
     /** A former leader may not know what its successor has stored. It must not say that an offset beyond its end does not exist. */
