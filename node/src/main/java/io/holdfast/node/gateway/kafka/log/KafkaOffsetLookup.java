@@ -13,16 +13,17 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -40,6 +41,8 @@ public final class KafkaOffsetLookup {
     private static final long LARGEST_TIME = -3;
     /** How much one request may read and decode to find records by their time. Its partitions get equal shares. */
     private static final int SEARCH_BYTES_MAX = 64 << 20;
+    /** Includes the wait for other searches. Clients repeat a search that takes longer. */
+    private static final Duration SEARCH_TIME_MAX = Duration.ofSeconds(10);
 
     private final NodeContext node;
     private final GatewayOperations operations;
@@ -106,17 +109,19 @@ public final class KafkaOffsetLookup {
         if (!isSearch(time)) {
             return offset.thenApply(found -> new Found(found, Found.NONE.timeMs()));
         }
-        RecordTimes times = new RecordTimes(replica.log(), searchBytes);
+        RequestContext search = context.withDeadline(SEARCH_TIME_MAX);
+        RecordTimes times = new RecordTimes(replica.log(), searchBytes, () -> checkWanted(search));
         return offset.thenApplyAsync(
-                found -> {
-                    if (context.isCancelled()) {
-                        throw new CancellationException();
-                    }
-                    return time == LARGEST_TIME
-                            ? times.newest(replica.log()::offsetKeeping, found)
-                            : times.firstFrom(time, found, replica.highWatermark());
-                },
+                found -> time == LARGEST_TIME
+                        ? times.newest(replica.log()::offsetKeeping, found)
+                        : times.firstFrom(time, found, replica.highWatermark()),
                 searches);
+    }
+
+    private static void checkWanted(RequestContext search) {
+        if (search.isCancelled() || System.nanoTime() - search.callerDeadlineNanos() > 0) {
+            throw Refusal.of(ErrorReason.ERROR_REASON_DEADLINE_EXPIRED, "try again: the search took too long");
+        }
     }
 
     private static boolean isSearch(long time) {

@@ -26,6 +26,7 @@ final class RecordTimes {
 
     private final ReadableLog log;
     private final int bytesMax;
+    private final Runnable beforeRead;
     private final Deque<RecordBatch> unexamined = new ArrayDeque<>();
     /** Bytes that were examined, and bytes that were decoded. */
     private long bytesSpent;
@@ -35,8 +36,12 @@ final class RecordTimes {
         static final Found NONE = new Found(-1, -1);
     }
 
-    /** @param bytesMax how much the search may read and decode. It examines at least one batch */
-    RecordTimes(ReadableLog log, int bytesMax) {
+    /**
+     * @param bytesMax how much the search may read and decode. It examines at least one batch
+     * @param beforeRead ends the search by throwing an exception
+     */
+    RecordTimes(ReadableLog log, int bytesMax, Runnable beforeRead) {
+        this.beforeRead = beforeRead;
         this.log = log;
         this.bytesMax = bytesMax;
     }
@@ -106,6 +111,7 @@ final class RecordTimes {
     /** The next batch, which has this offset or later ones; null at the end. */
     private @Nullable RecordBatch next(long offset, long end) {
         if (unexamined.isEmpty() && offset < end) {
+            beforeRead.run();
             LogSlice slice = log.read(offset, end, Math.min(bytesMax, bytesSpent == 0 ? FIRST_READ_BYTES : READ_BYTES));
             int position = slice.bytes().position();
             for (BatchEntry entry : slice.batches()) {

@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.kafka.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.holdfast.consensus.component.ReadableLog;
 import io.holdfast.node.gateway.kafka.log.RecordTimes.Found;
@@ -21,34 +22,45 @@ class RecordTimesTest {
     @Test
     void shouldStopBeforeTheRecordIfItIsTooFarAway() {
         Log log = new Log(10, 20, 30, 40, 50);
-        assertThat(new RecordTimes(log, 2 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new Found(2, 45));
-        assertThat(new RecordTimes(log, 5 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new Found(4, 50));
+        assertThat(search(log, 2 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new Found(2, 45));
+        assertThat(search(log, 5 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new Found(4, 50));
     }
 
     @Test
     void shouldLookForTheNewestRecordOnlyAtTheEnd() {
         Log log = new Log(90, 20, 50, 40);
-        assertThat(new RecordTimes(log, 2 * BATCH_BYTES).newest(log::keeping, 4))
-                .isEqualTo(new Found(2, 50));
+        assertThat(search(log, 2 * BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(new Found(2, 50));
     }
 
     @Test
     void shouldFindTheNewestRecordInABatchThatIsLargerThanTheLimit() {
         Log log = new Log(10, 20);
-        assertThat(new RecordTimes(log, 1).newest(log::keeping, 2)).isEqualTo(new Found(1, 20));
+        assertThat(search(log, 1).newest(log::keeping, 2)).isEqualTo(new Found(1, 20));
     }
 
     /** A small batch can be large when it is decompressed. */
     @Test
     void shouldCountWhatItDecodes() {
         Log log = new Log(-1, -1, -1, -1);
-        assertThat(new RecordTimes(log, 3 * BATCH_BYTES).firstFrom(45, 0, 4)).isEqualTo(new Found(2, 45));
+        assertThat(search(log, 3 * BATCH_BYTES).firstFrom(45, 0, 4)).isEqualTo(new Found(2, 45));
     }
 
     @Test
     void shouldNotReadTheWholeLogIfItsLastRecordsHaveNoTime() {
         Log log = new Log(10, -1, -1, -1);
-        assertThat(new RecordTimes(log, BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(Found.NONE);
+        assertThat(search(log, BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(Found.NONE);
+    }
+
+    @Test
+    void shouldEndWhenItsResultIsNoLongerWanted() {
+        RecordTimes unwanted = new RecordTimes(new Log(10), BATCH_BYTES, () -> {
+            throw new IllegalStateException();
+        });
+        assertThatIllegalStateException().isThrownBy(() -> unwanted.firstFrom(0, 0, 1));
+    }
+
+    private static RecordTimes search(Log log, int bytesMax) {
+        return new RecordTimes(log, bytesMax, () -> {});
     }
 
     /** Has a batch with one record for each time, and returns one batch at a time. */
