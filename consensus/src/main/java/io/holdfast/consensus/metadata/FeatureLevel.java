@@ -1,23 +1,73 @@
 package io.holdfast.consensus.metadata;
 
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.v1.Common;
+import io.holdfast.v1.ErrorReason;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Determines which commands, rows and files the nodes of a cluster may write: those that every version with this level understands. The
  * level is part of the metadata. It only increases, by a command that takes effect if all nodes support the new level. A cluster can
  * therefore run two versions during an upgrade, and each node can return to the older version until the level is raised.
  *
- * <p>A change that older versions would misread increases {@link #KNOWN} and adds a constant for the level that it needs. Code checks the
- * level of the image before it writes the new format. Level 1 includes everything in the first version. Until that is released, changes need
- * no new level, and two builds must not run in one cluster: an older replica ignores new fields of commands, and its state would differ.
+ * <p>An older replica ignores a field that it does not know, and its state would differ. So each stored field that is newer than level 1
+ * names its level with the option {@code feature_level}. Metadata commands are checked by {@link #requireFieldsOf}. Other writers ask {@link
+ * MetadataImage#supports} first. What a command of a lower level does when it is applied never changes.
  */
 public final class FeatureLevel {
     /** The highest level that this version supports. */
-    public static final int KNOWN = 1;
+    public static final int KNOWN = 2;
 
     private FeatureLevel() {}
+
+    /**
+     * Refuses a feature that the cluster's level does not allow.
+     *
+     * @param feature as the user knows it, for the message
+     */
+    public static void require(MetadataImage image, int level, String feature) {
+        if (!image.supports(level)) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                    "install the new version on all nodes, then run holdfast cluster upgrade: " + feature
+                            + " needs feature level " + level + ", but the cluster is at level "
+                            + image.clusterNodes().featureLevel(),
+                    Map.of("feature_level", Integer.toString(level)));
+        }
+    }
+
+    /** Refuses a message that sets, at any depth, a field or a value that the cluster's level does not allow. */
+    public static void requireFieldsOf(MetadataImage image, Message stored) {
+        if (image.supports(KNOWN)) {
+            return;
+        }
+        stored.getAllFields().forEach((field, value) -> {
+            require(image, of(field), field.getName());
+            for (Object element : value instanceof List<?> list ? list : List.of(value)) {
+                if (element instanceof Message nested) {
+                    requireFieldsOf(image, nested);
+                } else if (element instanceof EnumValueDescriptor choice) {
+                    require(image, of(choice), choice.getName());
+                }
+            }
+        });
+    }
+
+    /** The level that a field names; 0 if it names none. */
+    static int of(FieldDescriptor field) {
+        return field.getOptions().getExtension(Common.featureLevel);
+    }
+
+    /** The level that a value names; 0 if it names none. */
+    static int of(EnumValueDescriptor value) {
+        return value.getOptions().getExtension(Common.valueFeatureLevel);
+    }
 
     /** The highest level that all these nodes support. */
     public static int common(Collection<NodeRow> nodes) {

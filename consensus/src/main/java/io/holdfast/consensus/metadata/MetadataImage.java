@@ -89,6 +89,11 @@ public final class MetadataImage {
         return section(ClusterNodes.class);
     }
 
+    /** Whether nodes may write what this {@link FeatureLevel} has added. */
+    public boolean supports(int featureLevel) {
+        return clusterNodes().featureLevel() >= featureLevel;
+    }
+
     /** The queue groups. */
     public QueueGroups groups() {
         return section(QueueGroups.class);

@@ -128,10 +128,11 @@ public final class ClusterOperations {
         MetadataCommand command = MetadataCommand.newBuilder()
                 .setRaiseFeatureLevel(RaiseFeatureLevelCommand.newBuilder().setLevel(level))
                 .build();
-        return client.submit(command, left).thenAccept(reply -> {
+        return client.submit(command, left).thenCompose(reply -> {
             if (reply.getResult() != MetadataResult.METADATA_RESULT_DONE) {
                 throw Refusal.invalid(reply.getMessage());
             }
+            return client.appliedEverywhere(reply.getIndex());
         });
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.node.metadata;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.internal.v1.CreateTopicCommand;
@@ -57,6 +58,11 @@ public final class MetadataClient {
 
     /** Completes with the reply, or fails with a {@link Refusal}. */
     public CompletableFuture<MetadataReply> submit(MetadataCommand command, Duration timeout) {
+        try {
+            FeatureLevel.requireFieldsOf(state.image(), command);
+        } catch (Refusal tooNew) {
+            return CompletableFuture.failedFuture(tooNew);
+        }
         MetadataCommand stamped =
                 command.toBuilder().setNowMs(System.currentTimeMillis()).build();
         long deadline = System.nanoTime() + timeout.toNanos();
