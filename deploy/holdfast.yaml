@@ -32,6 +32,14 @@ listen:
   # For clients that speak Kafka's protocol, usually 9092. 0: off.
   kafka-port: 0
 
+# The addresses that the node gives to clients, as host or host:port. Set them if clients reach the node through a mapped port, NAT or
+# a load balancer. Each node needs addresses of its own. Its certificate must name their hosts. Other nodes do not use them.
+advertise:
+  # For Holdfast's clients, gRPC and the answers of the HTTP API. Empty: node.host and listen.api-port.
+  api: ""
+  # For Kafka's clients. Empty: node.host and listen.kafka-port.
+  kafka: ""
+
 kafka:
   # Create a topic that a Kafka client names and that does not exist.
   create-topics: true
@@ -42,6 +50,9 @@ cluster:
   # The first nodes of the cluster, as id@host:node-port, with the same list on each. The cluster starts when all of them
   # are up. Later, a node uses the list only to find the others. If you add a node, list existing nodes and not the new one.
   initial-nodes: 1@127.0.0.1:7403
+  # A node without data forms a new cluster only if no initial node knows one, and no other node has called it for this time.
+  # When a cluster has grown from one node, add the other nodes to that node's initial-nodes: it then never forms one alone.
+  form-after: 10s
   # If a node does not answer for this time, the cluster copies its replicas to other nodes, if there are any that can take
   # them. A shorter time causes copies for nodes that would have returned.
   node-dead-after: 5m

@@ -50,9 +50,10 @@ public final class EmbeddedCluster extends RunningCluster {
             layout.secure(false);
         }
         EmbeddedCluster cluster = new EmbeddedCluster(layout, settings);
+        List<String> first = new ArrayList<>(settings);
+        first.add(ConfigSource.NEW_CLUSTER);
         List<CompletableFuture<Node>> starting = layout.nodes().stream()
-                .map(node ->
-                        CompletableFuture.supplyAsync(() -> start(node, settings), task -> new Thread(task).start()))
+                .map(node -> CompletableFuture.supplyAsync(() -> start(node, first), task -> new Thread(task).start()))
                 .toList();
         try {
             for (CompletableFuture<Node> node : starting) {

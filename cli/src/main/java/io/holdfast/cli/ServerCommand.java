@@ -1,11 +1,13 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.local.LocalNode;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -40,7 +42,11 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        NodeConfig config = ConfigSource.load(file, System.getenv(), settings);
+        List<String> flags = new ArrayList<>(settings);
+        if (Boolean.getBoolean(LocalNode.NEW_CLUSTER_PROPERTY)) {
+            flags.add(0, ConfigSource.NEW_CLUSTER);
+        }
+        NodeConfig config = ConfigSource.load(file, System.getenv(), flags);
         StringBuilder effective = new StringBuilder();
         for (Setting setting : Setting.values()) {
             effective

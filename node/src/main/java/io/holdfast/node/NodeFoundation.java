@@ -80,13 +80,13 @@ final class NodeFoundation {
     private static NodeRow configured(NodeConfig config, String version) {
         return NodeRow.newBuilder()
                 .setNodeId(config.nodeId())
-                .setApiAddress(config.apiAddress())
+                .setApiAddress(config.advertised().api())
                 .setNodeAddress(config.nodeAddress())
                 .setRaftAddress(config.raftAddress())
                 .setRack(config.rack())
                 .setVersion(version)
                 .setFeatureLevel(FeatureLevel.KNOWN)
-                .setKafkaAddress(config.kafkaAddress())
+                .setKafkaAddress(config.advertised().kafka())
                 .setAcceptsTls(config.security().certificates() != null)
                 .build();
     }

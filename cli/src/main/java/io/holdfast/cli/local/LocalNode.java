@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * A node process on this machine. Its folder has its configuration, log, data and process id, so that another process can find and stop it.
  */
 public final class LocalNode {
+    /** Tells a node that no cluster exists yet. It is a system property, because nodes of older versions refuse unknown settings. */
+    public static final String NEW_CLUSTER_PROPERTY = "holdfast.new-cluster";
+
     private static final String PID_FILE = "node.pid";
     private static final String CONFIG_FILE = "holdfast.yaml";
 
@@ -143,6 +146,9 @@ public final class LocalNode {
         List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JvmOptions.forNode(moreJvmOptions));
+        if (!Files.exists(logFile())) { // the node has never run, so it cannot have lost its data
+            command.add("-D" + NEW_CLUSTER_PROPERTY + "=true");
+        }
         command.add("-cp");
         command.add(classPath);
         command.add("io.holdfast.cli.Main");

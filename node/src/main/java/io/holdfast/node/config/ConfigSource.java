@@ -20,16 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigSource {
     private static final String ENVIRONMENT_PREFIX = "HOLDFAST_";
-    /** Used by the launcher and by commands that connect to a cluster, not by the node. */
-    private static final Set<String> LAUNCHER_NAMES = Set.of(
-            "HOLDFAST_JAVA_OPTS",
-            "HOLDFAST_HOME",
-            "HOLDFAST_ADDRESS",
-            "HOLDFAST_CONTEXT",
-            "HOLDFAST_CERTIFICATES",
-            "HOLDFAST_USER",
-            "HOLDFAST_PASSWORD",
-            "HOLDFAST_API_KEY");
+
+    /** The flag for a node whose caller knows that no cluster exists yet. */
+    public static final String NEW_CLUSTER = Setting.CLUSTER_FORM_AFTER.key() + "=0s";
 
     private ConfigSource() {}
 
@@ -55,14 +48,16 @@ public final class ConfigSource {
 
     /**
      * For a node in a test or for development. It ignores the environment, which may describe another node, except for the engine of
-     * partitions. So one variable runs all tests on either engine.
+     * partitions. So one variable runs all tests on either engine. Without data, the node forms a cluster at once.
      *
      * @param flags each in the form {@code key=value}
      */
     public static NodeConfig loadForDevelopment(Map<String, String> environment, List<String> flags) {
         String name = Setting.PARTITIONS_ENGINE.environmentName();
         String engine = environment.get(name);
-        return load(null, engine == null ? Map.of() : Map.of(name, engine), flags);
+        List<String> all = new ArrayList<>(List.of(NEW_CLUSTER));
+        all.addAll(flags);
+        return load(null, engine == null ? Map.of() : Map.of(name, engine), all);
     }
 
     /** The names of all settings as environment variables. */
@@ -103,7 +98,7 @@ public final class ConfigSource {
 
     private static void addEnvironment(Map<Setting, String> values, Map<String, String> environment) {
         environment.forEach((name, value) -> {
-            if (!name.startsWith(ENVIRONMENT_PREFIX) || LAUNCHER_NAMES.contains(name)) {
+            if (!name.startsWith(ENVIRONMENT_PREFIX) || OtherVariables.include(name, value)) {
                 return;
             }
             for (Setting setting : Setting.values()) {
@@ -112,7 +107,7 @@ public final class ConfigSource {
                     return;
                 }
             }
-            throw new ConfigException("unknown setting " + name + " in the environment");
+            throw new ConfigException("unknown setting " + name + " in the environment: correct its name, or unset it");
         });
     }
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param httpHosts further names by which the HTTP port is reached, in lower case
  * @param initialNodes addresses for other nodes, by node id
+ * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one
  * @param kafkaPort 0 for none
  * @param kafkaCreatesTopics whether a topic that a Kafka client names is created if it does not exist
  * @param kafkaPartitions number of partitions of a topic if the Kafka client that creates it names none
@@ -35,9 +36,11 @@ public record NodeConfig(
         Set<String> httpHosts,
         int nodePort,
         int kafkaPort,
+        Advertised advertised,
         boolean kafkaCreatesTopics,
         int kafkaPartitions,
         Map<Integer, String> initialNodes,
+        Duration formAfter,
         Duration nodeDeadAfter,
         long copyBytesPerSecond,
         RaftSettings raft,
@@ -127,13 +130,15 @@ public record NodeConfig(
         }
         String host = read.text(Setting.NODE_HOST);
         String bindHost = read.text(Setting.LISTEN_HOST);
+        int apiPort = read.integer(Setting.LISTEN_API_PORT, 1, 65535);
+        int kafkaPort = read.integer(Setting.LISTEN_KAFKA_PORT, 0, 65535);
         return new NodeConfig(
                 nodeId,
                 Path.of(read.text(Setting.NODE_DATA_DIR)),
                 host,
                 read.text(Setting.NODE_RACK),
                 bindHost.isEmpty() ? host : bindHost,
-                read.integer(Setting.LISTEN_API_PORT, 1, 65535),
+                apiPort,
                 read.integer(Setting.LISTEN_RAFT_PORT, 1, 65535),
                 read.integer(Setting.LISTEN_HTTP_PORT, 0, 65535),
                 Set.copyOf(Splitter.on(',')
@@ -141,10 +146,12 @@ public record NodeConfig(
                         .omitEmptyStrings()
                         .splitToList(read.text(Setting.LISTEN_HTTP_HOSTS).toLowerCase(Locale.ROOT))),
                 read.integer(Setting.LISTEN_NODE_PORT, 1, 65535),
-                read.integer(Setting.LISTEN_KAFKA_PORT, 0, 65535),
+                kafkaPort,
+                Advertised.of(read, host, apiPort, kafkaPort),
                 read.text(Setting.KAFKA_CREATE_TOPICS).equals("true"),
                 read.integer(Setting.KAFKA_PARTITIONS, 1, 10_000),
                 initial,
+                read.duration(Setting.CLUSTER_FORM_AFTER),
                 read.duration(Setting.CLUSTER_NODE_DEAD_AFTER),
                 read.size(Setting.CLUSTER_COPY_RATE, 1 << 20, Integer.MAX_VALUE),
                 raft,
@@ -259,11 +266,6 @@ public record NodeConfig(
     /** The address at which other nodes reach this one. */
     public String nodeAddress() {
         return host + ":" + nodePort;
-    }
-
-    /** Where Kafka's clients find this node; empty if they do not. */
-    public String kafkaAddress() {
-        return kafkaPort == 0 ? "" : host + ":" + kafkaPort;
     }
 
     public String raftAddress() {

@@ -121,6 +121,54 @@ class ConfigSourceTest {
     }
 
     @Test
+    void shouldStartBesideVariablesOfOurCommandsAndOfServiceLinks() {
+        Map<String, String> environment = new TreeMap<>(Map.of("HOLDFAST_NODE_ID", "3"));
+        for (String name : List.of("HOLDFAST", "HOLDFAST_NODES", "HOLDFAST_KAFKA", "HOLDFAST_NODE_1")) {
+            environment.put(name + "_SERVICE_HOST", "10.0.0.11");
+            environment.put(name + "_SERVICE_PORT", "7400");
+            environment.put(name + "_SERVICE_PORT_API", "7400");
+            environment.put(name + "_PORT", "tcp://10.0.0.11:7400");
+            environment.put(name + "_PORT_7400_TCP", "tcp://10.0.0.11:7400");
+            environment.put(name + "_PORT_7400_TCP_ADDR", "10.0.0.11");
+            environment.put(name + "_NAME", "/shop/holdfast");
+            environment.put(name + "_ENV_HOLDFAST_NODE_ID", "9");
+        }
+        environment.putAll(Map.of("HOLDFAST_CLIENT_LOG", "OFF", "HOLDFAST_IMAGE", "holdfast/node:local"));
+
+        assertThat(ConfigSource.load(null, environment, List.of()).nodeId()).isEqualTo(3);
+        for (String misspelt : List.of("HOLDFAST_KAFKA_PORT", "HOLDFAST_PORT", "HOLDFAST_NODE_NAME")) {
+            assertThatThrownBy(() -> ConfigSource.load(null, Map.of(misspelt, "9092"), List.of()))
+                    .hasMessageContaining("unknown setting " + misspelt);
+        }
+    }
+
+    @Test
+    void shouldAdvertiseOtherAddressesToClientsOnly() {
+        NodeConfig config = ConfigSource.load(
+                null,
+                Map.of("HOLDFAST_ADVERTISE_API", "Log.example", "HOLDFAST_ADVERTISE_KAFKA", "[::1]:19092"),
+                List.of("listen.kafka-port=9092"));
+
+        assertThat(config.advertised().api()).isEqualTo("Log.example:7400");
+        assertThat(config.advertised().kafka()).isEqualTo("[::1]:19092");
+        assertThat(config.advertised().hosts()).contains("log.example");
+        assertThat(config.nodeAddress()).isEqualTo("127.0.0.1:7403");
+        assertThat(load("listen.kafka-port=9092").advertised().kafka()).isEqualTo("127.0.0.1:9092");
+        assertThat(load("node.id=1").advertised().kafka()).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseToAdvertiseWhatNoClientCanUse() {
+        for (String wrong :
+                List.of("0.0.0.0", "[::]:1", "a:0", "a:70000", ":7400", "a:1,b:2", "a b", "PLAINTEXT://a:1")) {
+            assertThatThrownBy(() -> load("advertise.api=" + wrong), wrong)
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("advertise.api");
+        }
+        assertThatThrownBy(() -> load("advertise.kafka=a:9092")).hasMessageContaining("set listen.kafka-port");
+    }
+
+    @Test
     void shouldSayWhichSettingIsWrongAndWhatWouldBeRight() {
         assertThatThrownBy(() -> load("raft.election-timeout-min=fast"))
                 .hasMessageContaining("raft.election-timeout-min")

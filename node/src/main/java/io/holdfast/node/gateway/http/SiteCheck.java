@@ -44,6 +44,7 @@ final class SiteCheck {
 
     static SiteCheck of(NodeConfig config) {
         Set<String> configured = new HashSet<>(config.httpHosts());
+        configured.addAll(config.advertised().hosts());
         configured.add(config.host().toLowerCase(Locale.ROOT));
         return new SiteCheck(
                 config.security().isEnforced()
