@@ -130,7 +130,7 @@ limits:
   node-in-flight: 64MiB
   # Bytes of scheduled records per partition. If there are more, the node refuses further ones (TOPIC_FULL).
   scheduled-size: 4GiB
-  # Number of connections to the API port. The node closes further ones at once.
+  # Number of connections to each port, except the Raft port. The node closes further ones at once.
   connections: 8000
   partitions-per-topic: 10000
 

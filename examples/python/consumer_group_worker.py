@@ -1,4 +1,4 @@
-"""A member of a consumer group with stock grpcio: owns partitions, reads them in order, commits. Stubs: see README.md."""
+"""A member of a consumer group with stock grpcio: owns partitions, reads them in order, commits. Stubs: see ../README.md."""
 import sys
 import time
 import uuid

@@ -1,4 +1,4 @@
-"""Produce and consume with stock grpcio. Make the stubs first: see README.md beside this file."""
+"""Produce and consume with stock grpcio. Make the stubs first: see ../README.md."""
 import sys
 import grpc
 from holdfast.v1 import log_pb2, log_pb2_grpc, common_pb2, topic_pb2, topic_pb2_grpc

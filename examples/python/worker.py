@@ -1,4 +1,4 @@
-"""Work off a queue with stock grpcio. Make the stubs first: see README.md beside this file."""
+"""Work off a queue with stock grpcio. Make the stubs first: see ../README.md."""
 import sys
 import grpc
 from google.protobuf.duration_pb2 import Duration

@@ -51,7 +51,7 @@ class DocumentedClusterIT {
                 changeNodes(client);
             }
             shell.run("holdfast down && rm -r " + CLUSTER);
-            run(commands("security.md", "Cost"));
+            run(commands("performance.md", "The cost of TLS"));
             assertThat(folder.resolve(CLUSTER)).doesNotExist();
         } finally {
             if (Files.exists(folder.resolve(CLUSTER))) {

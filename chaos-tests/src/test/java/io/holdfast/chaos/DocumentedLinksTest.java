@@ -42,9 +42,9 @@ class DocumentedLinksTest {
     }
 
     @Test
-    void shouldReachEveryPageFromTheIndex() throws IOException {
+    void shouldReachEveryPageFromTheReadme() throws IOException {
         Set<Path> reached = new HashSet<>();
-        List<Path> next = new ArrayList<>(List.of(ROOT.resolve("docs/README.md")));
+        List<Path> next = new ArrayList<>(List.of(ROOT.resolve("README.md")));
         while (!next.isEmpty()) {
             Path page = next.remove(next.size() - 1);
             if (Files.isDirectory(page)) {

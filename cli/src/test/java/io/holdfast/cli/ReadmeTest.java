@@ -19,7 +19,7 @@ class ReadmeTest {
     @Test
     void shouldRunTheExamples() throws Exception {
         String readme = Files.readString(Path.of("..", "README.md"));
-        List<String> examples = readme.substring(readme.indexOf("\n## Examples"), readme.indexOf("\n## Documentation"))
+        List<String> examples = readme.substring(readme.indexOf("\n## Examples"))
                 .lines()
                 .filter(line -> line.startsWith("    ") && (line.contains("./holdfast ") || line.contains("| kcat ")))
                 .flatMap(ReadmeTest::withoutKcat)
