@@ -7,6 +7,9 @@
 #   ROUNDS=1 WORKLOADS="w1 w3" bench/compare.sh
 #   SYSTEMS="holdfast shared kafka" WORKLOADS="many16 many256 many256max many1000" bench/compare.sh
 #
+# Loads at full speed: w1 (1 partition, batches of 64 KB), w1b (batches of 1 MB), w2 (16 partitions), w2small (records of 100
+# bytes), many256max (256 partitions), w4 (one consumer). At a fixed rate: w3 (1 partition), many16, many256, many1000.
+#
 # The system "shared" is Holdfast with partitions.engine: shared. In "gateway", Kafka's client uses Holdfast.
 #
 # FILL_CACHE_GB=18 fills the page cache with a file before each system starts, and keeps the file until the end. On a virtual
@@ -14,7 +17,7 @@
 # clients are warm: each load runs for CLIENT_WARM_SECONDS before it is measured.
 #
 # Needs about 50 GB of free disk. Other variables: SECONDS_EACH (15), CLIENT_WARM_SECONDS (20), WARM_SECONDS (240; whole
-# minutes), OUT (docs/performance-kafka.md), BENCH_WORK (folder for all data).
+# minutes), OUT (bench/target/compare.md), BENCH_WORK (folder for all data).
 . "$(dirname "$0")/lib.sh"
 rounds=${ROUNDS:-2}
 workloads=${WORKLOADS:-w1 w1b w2 w2small w3 w4}
@@ -22,10 +25,8 @@ systems=${SYSTEMS:-holdfast kafka}
 seconds=${SECONDS_EACH:-15}
 warm=${WARM_SECONDS:-240}
 client_warm=${CLIENT_WARM_SECONDS:-20}
-out=${OUT:-$root/docs/performance-kafka.md}
-kafka=$work/kafka
+out=${OUT:-$here/target/compare.md}
 results=$work/results
-servers_kafka=127.0.0.1:21091,127.0.0.1:21092,127.0.0.1:21093
 system=none
 
 cleanup() {
@@ -35,56 +36,9 @@ cleanup() {
 trap cleanup EXIT
 trap 'exit 1' INT TERM
 
-up_kafka() {
-  rm -rf "$kafka"/node*
-  for i in 1 2 3; do
-    mkdir -p "$kafka/node$i"
-    cat > "$kafka/node$i/server.properties" <<C
-process.roles=broker,controller
-node.id=$i
-controller.quorum.voters=1@127.0.0.1:21191,2@127.0.0.1:21192,3@127.0.0.1:21193
-controller.listener.names=CONTROLLER
-listeners=PLAINTEXT://127.0.0.1:2109$i,CONTROLLER://127.0.0.1:2119$i
-listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
-inter.broker.listener.name=PLAINTEXT
-log.dirs=$kafka/node$i/data
-min.insync.replicas=2
-offsets.topic.replication.factor=3
-log.segment.delete.delay.ms=1000
-C
-  done
-  id=$("$java" -cp "$kafka/lib/*" kafka.tools.StorageTool random-uuid 2> /dev/null | tail -1)
-  for i in 1 2 3; do
-    "$java" -cp "$kafka/lib/*" kafka.tools.StorageTool format -t "$id" -c "$kafka/node$i/server.properties" \
-      > "$kafka/node$i/format.log" 2>&1
-    "$java" -Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \
-      -cp "$kafka/lib/*" kafka.Kafka "$kafka/node$i/server.properties" > "$kafka/node$i/server.log" 2>&1 &
-    echo $! > "$kafka/node$i/pid"
-  done
-  pids=$(cat "$kafka"/node?/pid | paste -sd, -)
-  servers=$servers_kafka
-  sleep 15
-}
-
-down_kafka() {
-  for i in 1 2 3; do kill "$(cat "$kafka/node$i/pid")" 2> /dev/null || true; done
-  sleep 5
-  for i in 1 2 3; do kill -9 "$(cat "$kafka/node$i/pid")" 2> /dev/null || true; done
-  rm -rf "$kafka"/node?/data
-}
-
-up_shared() {
-  HOLDFAST_PARTITIONS_ENGINE=shared
-  export HOLDFAST_PARTITIONS_ENGINE
-  up_holdfast
-  unset HOLDFAST_PARTITIONS_ENGINE
-}
-
-down_shared() { down_holdfast; }
-
 up_gateway() {
   up_holdfast
-  servers=127.0.0.1:23092,127.0.0.1:23102,127.0.0.1:23112
+  servers=$kafka_ports
   client=kafka
 }
 
@@ -134,7 +88,7 @@ mkdir -p "$work"
 rm -rf "$results"
 mkdir -p "$results"
 build
-(cd "$root" && ./mvnw -q -f bench/kafka/pom.xml dependency:copy-dependencies -DoutputDirectory="$kafka/lib")
+fetch_kafka
 round=1
 while [ $round -le "$rounds" ]; do
   for next in $systems; do

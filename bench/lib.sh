@@ -4,6 +4,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=$(dirname "$here")
 work=${BENCH_WORK:-$here/target/work}
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+kafka=$work/kafka
+# Where Kafka's clients find the nodes of up_holdfast.
+kafka_ports=127.0.0.1:23092,127.0.0.1:23102,127.0.0.1:23112
 
 build() {
   (cd "$root" && ./holdfast --version >/dev/null &&
@@ -38,6 +41,57 @@ down_holdfast() {
   holdfast down --dir "$work/holdfast" > /dev/null 2>&1 || true
   rm -rf "$work/holdfast"/node-?/data
 }
+
+fetch_kafka() {
+  (cd "$root" && ./mvnw -q -f bench/kafka/pom.xml dependency:copy-dependencies -DoutputDirectory="$kafka/lib")
+}
+
+up_kafka() {
+  rm -rf "$kafka"/node*
+  for i in 1 2 3; do
+    mkdir -p "$kafka/node$i"
+    cat > "$kafka/node$i/server.properties" <<C
+process.roles=broker,controller
+node.id=$i
+controller.quorum.voters=1@127.0.0.1:21191,2@127.0.0.1:21192,3@127.0.0.1:21193
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://127.0.0.1:2109$i,CONTROLLER://127.0.0.1:2119$i
+listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
+inter.broker.listener.name=PLAINTEXT
+log.dirs=$kafka/node$i/data
+min.insync.replicas=2
+offsets.topic.replication.factor=3
+log.segment.delete.delay.ms=1000
+C
+  done
+  id=$("$java" -cp "$kafka/lib/*" kafka.tools.StorageTool random-uuid 2> /dev/null | tail -1)
+  for i in 1 2 3; do
+    "$java" -cp "$kafka/lib/*" kafka.tools.StorageTool format -t "$id" -c "$kafka/node$i/server.properties" \
+      > "$kafka/node$i/format.log" 2>&1
+    "$java" -Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \
+      -cp "$kafka/lib/*" kafka.Kafka "$kafka/node$i/server.properties" > "$kafka/node$i/server.log" 2>&1 &
+    echo $! > "$kafka/node$i/pid"
+  done
+  pids=$(cat "$kafka"/node?/pid | paste -sd, -)
+  servers=127.0.0.1:21091,127.0.0.1:21092,127.0.0.1:21093
+  sleep 15
+}
+
+down_kafka() {
+  for i in 1 2 3; do kill "$(cat "$kafka/node$i/pid")" 2> /dev/null || true; done
+  sleep 5
+  for i in 1 2 3; do kill -9 "$(cat "$kafka/node$i/pid")" 2> /dev/null || true; done
+  rm -rf "$kafka"/node?/data
+}
+
+up_shared() {
+  HOLDFAST_PARTITIONS_ENGINE=shared
+  export HOLDFAST_PARTITIONS_ENGINE
+  up_holdfast
+  unset HOLDFAST_PARTITIONS_ENGINE
+}
+
+down_shared() { down_holdfast; }
 
 # load NAME KEY=VALUE...: runs one load on the present system.
 load() {

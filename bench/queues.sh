@@ -2,7 +2,7 @@
 # Compares queue groups with RabbitMQ's quorum queues. Runs the same loads on three nodes of each system, on this machine:
 # publish with confirmation, lease, acknowledge each record. Both systems flush to disk on a majority before they confirm.
 #
-#   bench/queues.sh                 one round, about 12 minutes; writes docs/performance-queues.md
+#   bench/queues.sh                 one round, about 12 minutes; writes bench/target/queues.md
 #
 # Servers and clients are warm: each load runs for CLIENT_WARM_SECONDS before it is measured.
 #
@@ -15,7 +15,7 @@ rounds=${ROUNDS:-1}
 seconds=${SECONDS_EACH:-15}
 warm=${WARM_SECONDS:-180}
 client_warm=${CLIENT_WARM_SECONDS:-20}
-out=${OUT:-$root/docs/performance-queues.md}
+out=${OUT:-$here/target/queues.md}
 results=$work/queue-results
 rabbit=$work/rabbitmq
 export ERL_EPMD_ADDRESS=127.0.0.1 ERL_EPMD_PORT=21569

@@ -18,9 +18,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Runs one load on Holdfast, Kafka or RabbitMQ and writes its JSON: what bench/compare.sh and bench/queues.sh call. Arguments are KEY=VALUE:
- * system, servers, pids, load, topic, partitions, size, rate, window, batch, linger, warm, seconds, flush, delete (the
- * topic, afterwards), out.
+ * Runs one load on Holdfast, Kafka or RabbitMQ and writes its JSON: what the scripts in bench call. Arguments are KEY=VALUE:
+ * system, servers, pids, load, topic, partitions, size, rate, window, batch, linger, warm, seconds, flush, defaults (Kafka's clients keep
+ * their default settings), delete (the topic, afterwards), out.
  */
 final class PeerLoad {
     /** Of a queue's consumer. */
@@ -50,8 +50,9 @@ final class PeerLoad {
         LoadResult result;
         if (given.get("system").equals("kafka")) {
             boolean flush = Boolean.parseBoolean(given.getOrDefault("flush", "false"));
+            boolean defaults = Boolean.parseBoolean(given.getOrDefault("defaults", "false"));
             try (Target target =
-                    new KafkaTarget(given.get("servers"), flush ? Map.of("flush.messages", "1") : Map.of())) {
+                    new KafkaTarget(given.get("servers"), flush ? Map.of("flush.messages", "1") : Map.of(), defaults)) {
                 result = run(given.get("load"), shape, target, costs, delete);
             }
         } else if (given.get("system").equals("rabbitmq")) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 
 /** Writes a table with the results of all systems. Arguments: folder of the results, file to write, command. */
 final class PeerTable {
-    private static final Pattern NAME = Pattern.compile("(\\w+)-(holdfast|shared|gateway|kafka)-(\\d+)\\.json");
+    private static final Pattern NAME = Pattern.compile("(\\w+)-(\\w+)-(\\d+)\\.json");
 
     private static final Set<String> UNCOUNTED = Set.of("warm", "fill");
 
@@ -35,8 +35,7 @@ final class PeerTable {
                 .append(" cores for three nodes and the client, by\n\n    ")
                 .append(arguments[2])
                 .append(
-                        "\n\nMedians over the rounds. Holdfast flushes to disk before it acknowledges; Kafka does where the name"
-                                + " says fsync.\n`shared` is Holdfast with `partitions.engine: shared`. `gateway` is Holdfast with Kafka's client."
+                        "\n\nMedians over the rounds. The script explains the names of the workloads and systems."
                                 + "\nCPU is that of all processes, client included. Failed records are the sum of all rounds; times leave them out.\n\n");
         table.append(
                 "| workload | system | MB/s | ack p50, ms | ack p99, ms | end to end p50, ms | CPU ms per MB | failed records |\n");
