@@ -12,7 +12,7 @@ final class JvmOptions {
 
     /**
      * A method is optimized after ten times as many calls as by default, and with less inlining. With the defaults, the optimizing compiler
-     * took half of a node's processor time for minutes on a small machine, mostly for methods that are rarely called. Methods that matter
+     * takes half of a node's processor time for minutes on a small machine, mostly for methods that are rarely called. Methods that matter
      * reach this number of calls within seconds.
      */
     private static final List<String> COMPILER = List.of(

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Adds partitions to a topic, in two steps (docs/decisions/0019). First the new partitions exist but have no keys. Then the leader of each
- * parent partition reports the offset after which it refuses the keys that move, and the new partition takes them over.
+ * Adds partitions to a topic, in two steps (docs/design/cluster.md). First the new partitions exist but have no keys. Then the leader of
+ * each parent partition reports the offset after which it refuses the keys that move, and the new partition takes them over.
  */
 public final class TopicSplits {
     private final CommandContext context;

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /**
  * Encodes the entries of a partition. The bytes of small batches are written to the Raft log as well as to the segment, which costs less
  * than a second flush. If a partition appends more than {@link #KEPT_BYTES_PER_SECOND}, its batches are written only to the segment,
- * because fewer and larger entries are then more efficient (decision 22). Any thread.
+ * because fewer and larger entries are then more efficient (docs/design/log.md). Any thread.
  */
 public final class EntryEncoder {
     static final int KEPT_BYTES_MAX = 32 << 10;

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * A node as a Raft peer. The peer name includes the incarnation of the node's data. A node that lost its data directory returns with a new
- * name. It is then a member of no group, so it cannot vote without remembering its earlier votes (docs/decisions/0003).
+ * name. It is then a member of no group, so it cannot vote without remembering its earlier votes (docs/design/cluster.md).
  *
  * @param address host:port of its Raft port
  */

@@ -111,7 +111,7 @@ class TopicSplitsTest {
         assertThat(grow(1)).isEqualTo(MetadataResult.METADATA_RESULT_DONE);
     }
 
-    /** Found by the chaos scenario kill-fast: two partitions had the same keys. */
+    /** Otherwise two partitions would get the same keys. */
     @Test
     void aPlanFromBeforeAConfirmationIsRefused() throws IOException {
         create(1);

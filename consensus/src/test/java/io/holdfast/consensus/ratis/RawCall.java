@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A call to a Raft port, byte by byte as decision 8 has it on the wire. */
+/** A call to a Raft port, byte by byte as the transport has it on the wire. */
 public final class RawCall {
     private static final long PREAMBLE = 0x4846_5241_4654_0001L;
     private static final int LENGTH_OVERHEAD = 9;

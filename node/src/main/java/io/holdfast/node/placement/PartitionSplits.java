@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Splits partitions that this node leads, as the metadata requires, and confirms at which offset each split took effect
- * (docs/decisions/0019). Later, when all records from before the split are gone, it confirms that the split is over. It can be interrupted
- * at any point, because a repeated split returns the same offset. The reconciler calls it, on one thread.
+ * (docs/design/cluster.md). Later, when all records from before the split are gone, it confirms that the split is over. It can be
+ * interrupted at any point, because a repeated split returns the same offset. The reconciler calls it, on one thread.
  */
 final class PartitionSplits {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionSplits.class);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks and repairs a group's Raft log before the group is opened, because recovery must know which entries the log contains. An entry
- * that was being flushed during a power failure ends the log. An entry that was flushed and is unreadable is damage (docs/decisions, 24).
+ * that was being flushed during a power failure ends the log. An entry that was flushed and is unreadable is damage (docs/design/log.md).
  * The caller makes sure that the group is closed.
  */
 public final class RaftLogFiles {
@@ -51,7 +51,7 @@ public final class RaftLogFiles {
      *
      * <p>An incomplete last entry is removed. Entries after the checkpoint are written again and flushed, because they may exist only in
      * the kernel's memory: the last process may have been killed before a flush, or may have stopped after a failed flush, after which the
-     * kernel treats the data as written (docs/decisions, 23).
+     * kernel treats the data as written (docs/design/log.md).
      *
      * @param checkpoint index of the last entry that the checkpoint includes; -1 if there is none
      * @return whether the log was deleted

@@ -9,7 +9,7 @@ import org.apache.ratis.server.RaftConfiguration;
 
 /**
  * Sends a change of members to the new members first. Once a majority has the entry that starts the change, votes of the new members are
- * needed, and a new member votes only if it has that entry in its log (docs/decisions/0007). If the leader failed before a new member
+ * needed, and a new member votes only if it has that entry in its log (docs/design/raft.md). If the leader failed before a new member
  * received the entry, the group might not be able to elect another one. The existing members therefore receive the entry when the new
  * members have it, or after {@link #PATIENCE_MS}. One instance per follower; not thread-safe.
  */
