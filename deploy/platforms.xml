@@ -1,6 +1,7 @@
 <project name="platforms">
   <description>
-    Makes target/PLATFORM/holdfast-VERSION and a tar.gz of it. PlatformJars.java prepares its jars.
+    Makes target/PLATFORM/holdfast-VERSION and a tar.gz of it. PlatformJars.java prepares its jars. documentation.txt lists the
+    README and the files that it links to, directly or through other pages; DocumentedLinksTest checks that list.
   </description>
 
   <macrodef name="platform">
@@ -26,15 +27,19 @@
         <arg value="${home}/lib"/><arg value="@{natives}"/>
       </java>
       <copy todir="${home}">
-        <fileset dir="${basedir}/.." includes="holdfast,README.md"/>
+        <fileset dir="${basedir}/.." includes="holdfast"/>
         <fileset dir="${basedir}" includes="make-class-archive.sh,holdfast.yaml"/>
         <fileset dir="${basedir}/systemd" includes="holdfast.service"/>
       </copy>
-      <chmod perm="755"><fileset dir="${home}" includes="holdfast,make-class-archive.sh"/></chmod>
+      <!-- Apart from the copy above: one copy task takes holdfast.yaml to only one place. -->
+      <copy todir="${home}">
+        <fileset dir="${basedir}/.." includesfile="${basedir}/documentation.txt"/>
+      </copy>
+      <chmod perm="755"><fileset dir="${home}" includes="holdfast,**/*.sh"/></chmod>
       <tar destfile="${project.build.directory}/${folder}-@{name}.tar.gz" compression="gzip" longfile="posix">
-        <tarfileset dir="${home}" prefix="${folder}" username="root" group="root" excludes="holdfast,make-class-archive.sh"/>
+        <tarfileset dir="${home}" prefix="${folder}" username="root" group="root" excludes="holdfast,**/*.sh"/>
         <tarfileset dir="${home}" prefix="${folder}" username="root" group="root" filemode="755"
-          includes="holdfast,make-class-archive.sh"/>
+          includes="holdfast,**/*.sh"/>
       </tar>
       <fail message="the archive for @{name} has more than 80 MB: look for new libraries in ${home}/lib">
         <condition><and>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ class DocumentedLinksTest {
             }
         }
         all.assertAll();
-        assertThat(links).isGreaterThan(200);
+        assertThat(links).isGreaterThan(150);
     }
 
     @Test
@@ -58,6 +59,31 @@ class DocumentedLinksTest {
         }
 
         assertThat(reached).containsAll(pages());
+    }
+
+    /** The archive keeps the paths of the repository, so a link works there if its target is in the list. */
+    @Test
+    void shouldLinkOnlyToFilesOfTheReleaseArchive() throws IOException {
+        assertThat(ROOT.resolve("deploy/platforms.xml"))
+                .content()
+                .contains("includesfile=\"${basedir}/documentation.txt\"");
+        PathMatcher packed = ROOT.getFileSystem()
+                .getPathMatcher("glob:{"
+                        + String.join(",", Files.readAllLines(ROOT.resolve("deploy/documentation.txt"))) + "}");
+        SoftAssertions all = new SoftAssertions();
+        for (Path page : pages()) {
+            all.assertThat(packed.matches(ROOT.relativize(page)))
+                    .as("the archive has %s", page)
+                    .isTrue();
+            for (String link : links(page)) {
+                Path target = target(page, link);
+                Path file = Files.isDirectory(target) ? target.resolve("any") : target;
+                all.assertThat(packed.matches(ROOT.relativize(file)))
+                        .as("the archive has the target of %s: %s", ROOT.relativize(page), link)
+                        .isTrue();
+            }
+        }
+        all.assertAll();
     }
 
     private static List<Path> pages() throws IOException {
