@@ -261,6 +261,37 @@ class KafkaLimitsIT extends KafkaCluster {
         }
     }
 
+    /** franz-go and sarama fill a request with all batches that wait, up to Kafka's limit. */
+    @Test
+    void shouldStoreSeveralLargeRequestsThatArriveAtOnce() throws Exception {
+        int partitions = 8;
+        client.topics().create("burst", partitions, 1);
+        ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[1_000_000]))
+                .buffer();
+        TopicProduceData topic = new TopicProduceData().setName("burst");
+        for (int p = 0; p < partitions; p++) {
+            topic.partitionData()
+                    .add(new PartitionProduceData().setIndex(p).setRecords(MemoryRecords.readableRecords(batch)));
+        }
+        ProduceRequestData request = new ProduceRequestData().setAcks((short) -1);
+        request.topicData().add(topic);
+        try (KafkaSocket first = KafkaSocket.to(cluster, 1);
+                KafkaSocket second = KafkaSocket.to(cluster, 1)) {
+            first.send(VERSION, request);
+            second.send(VERSION, request);
+            for (KafkaSocket socket : List.of(first, second)) {
+                assertThat(socket.receive(VERSION, new ProduceResponseData())
+                                .responses()
+                                .iterator()
+                                .next()
+                                .partitionResponses())
+                        .hasSize(partitions)
+                        .allMatch(one -> one.errorCode() == 0);
+            }
+        }
+        assertThat(client.topics().offsets("burst", Position.latest())).containsOnly(2L);
+    }
+
     /** Each lookup by time reads at least one batch. */
     @Test
     void shouldSearchAPartitionOnlyOnceForARequest() throws Exception {

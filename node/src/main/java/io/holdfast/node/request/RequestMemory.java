@@ -29,6 +29,15 @@ public final class RequestMemory {
         return used.get();
     }
 
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /** Bytes of the requests of a user; 0 for other senders. */
+    public long usedBy(Principal user) {
+        return user.kind() == Principal.Kind.USER ? byUser.getOrDefault(user.name(), 0L) : 0;
+    }
+
     /** @param from its sender; clients without credentials are not limited one by one */
     public Request request(Principal from) {
         return new Request(from.kind() == Principal.Kind.USER ? from.name() : "");

@@ -21,10 +21,9 @@ import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -42,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * A client's connection. Requests are answered in the order in which they came. {@link RequestOrder} decides when
  * each one begins. The connection is not read while much is unanswered.
  */
-final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class KafkaConnection extends ChannelInboundHandlerAdapter implements KafkaFrames.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
     private static final int UNANSWERED_MAX = 64;
     private static final long UNANSWERED_BYTES_MAX = 16 << 20;
@@ -57,7 +56,7 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final UserAuthenticator authenticator;
     private final AccessControl access;
     private final UserConnections.Connection counted;
-    private final RequestMemory memory;
+    private final KafkaFrames frames;
     private final AccessGuard guard;
     private final Executor inOrder;
     private final KafkaProduce produce;
@@ -67,8 +66,6 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final RequestOrder order;
     private final Deque<Answer> answers = new ArrayDeque<>();
     private long unansweredBytes;
-    /** Memory of the request that arrives. */
-    private RequestMemory.Request arriving;
     /** Completes when the last request may begin. */
     private volatile CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
 
@@ -85,20 +82,24 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
             GatewayOperations operations,
             UserAuthenticator authenticator,
             UserConnections.Connection counted,
-            RequestMemory memory) {
+            ArrivalMemory memory) {
         this.channel = channel;
         this.calls = calls;
         this.authenticator = authenticator;
         this.access = node.access();
         this.counted = counted;
-        this.memory = memory;
-        this.arriving = memory.request(Principal.ANONYMOUS);
+        this.frames = new KafkaFrames(channel, memory, this);
         this.guard = operations.guard();
         this.inOrder = MoreExecutors.newSequentialExecutor(node.executor());
         this.order = new RequestOrder(inOrder, closed);
         this.sasl = new KafkaSasl(node.state(), authenticator, this);
         this.produce = new KafkaProduce(node, operations, this::context);
         this.shares = new KafkaShares(node, operations);
+    }
+
+    /** The handler that comes before this one in the pipeline. */
+    KafkaFrames frames() {
+        return frames;
     }
 
     /** Who sends requests over this connection, and from where. */
@@ -154,8 +155,8 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return found;
     }
 
-    /** Whether the client has proved who it is, as far as the cluster requires it. */
-    boolean isKnown() {
+    @Override
+    public boolean isKnown() {
         try {
             access.checkKnown(context().caller());
             return true;
@@ -185,26 +186,16 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
                         TimeUnit.SECONDS);
     }
 
-    /**
-     * Reserves memory for a request.
-     *
-     * @throws Refusal OVERLOADED if other requests use the memory. The connection then closes, and the client tries again later
-     */
-    void onRequestBegins(int bytes) {
-        arriving = memory.request(counted.lastUser());
-        arriving.take(bytes);
+    @Override
+    public Principal sender() {
+        return counted.lastUser();
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-        byte[] bytes = new byte[frame.readableBytes()]; // batches stay in it until they are on disk
-        frame.readBytes(bytes);
-        Answer answer = new Answer(bytes.length, new CompletableFuture<>(), new CompletableFuture<>());
+    public void receive(ByteBuf bytes, RequestMemory.Request held) {
+        Answer answer = new Answer(bytes.readableBytes(), new CompletableFuture<>(), new CompletableFuture<>());
         answers.add(answer);
-        unansweredBytes += bytes.length;
-        RequestMemory.Request held = arriving;
-        arriving = memory.request(Principal.ANONYMOUS);
-        channel.config().setAutoRead(mayRead());
+        unansweredBytes += answer.requestBytes;
         inOrder.execute(() -> run(bytes, answer));
         answer.response.whenComplete((response, failure) -> {
             held.end();
@@ -213,24 +204,33 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** While a request waits for the limits of its user, others must not use up the memory for all gateways. */
-    private boolean mayRead() {
+    @Override
+    public boolean wantsMore() {
         return admitted.isDone() && answers.size() < UNANSWERED_MAX && unansweredBytes < UNANSWERED_BYTES_MAX;
     }
 
     private void readIfPossible() {
-        channel.eventLoop().execute(() -> channel.config().setAutoRead(mayRead()));
+        channel.eventLoop().execute(frames::resume);
     }
 
-    private void run(byte[] bytes, Answer answer) {
+    private static KafkaRequest read(ByteBuf bytes) {
         try {
-            KafkaRequest request = KafkaRequest.read(ByteBuffer.wrap(bytes));
+            return KafkaRequest.read(bytes.nioBuffer());
+        } finally {
+            bytes.release();
+        }
+    }
+
+    private void run(ByteBuf bytes, Answer answer) {
+        try {
+            KafkaRequest request = read(bytes);
             if (BEFORE_LOGIN.contains(request.api())) {
                 run(request, answer);
                 return;
             }
             RequestContext context = context();
             access.checkKnown(context.caller());
-            int published = request.api() == KafkaApi.PRODUCE ? bytes.length : 0;
+            int published = request.api() == KafkaApi.PRODUCE ? answer.requestBytes : 0;
             // With acks=0, records wait for the limits of their user also after the connection has closed. Other
             // producers repeat them.
             boolean outlivesConnection = request.body() instanceof ProduceRequestData records && records.acks() == 0;
@@ -301,7 +301,7 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
             }
         }
         channel.flush();
-        channel.config().setAutoRead(mayRead());
+        frames.resume();
     }
 
     @Override
@@ -313,7 +313,6 @@ final class KafkaConnection extends SimpleChannelInboundHandler<ByteBuf> {
     public void channelInactive(ChannelHandlerContext context) {
         closed.complete(null);
         counted.closed();
-        arriving.end();
         // Requests that have arrived still begin: with acks=0, a producer closes the connection without waiting for
         // them.
         inOrder.execute(() -> admitted.whenCompleteAsync(

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka;
 
+import io.holdfast.consensus.Timer;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.consumer.ConsumerGroupServices;
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The port for clients that speak Kafka's protocol. Listens from its construction until it is closed. */
 public final class KafkaServer implements Closeable {
-    private static final int MESSAGE_OVERHEAD_BYTES = 1 << 20;
-
     private final KafkaGroups groups;
     private final GatewayPort port;
 
@@ -41,11 +40,11 @@ public final class KafkaServer implements Closeable {
         groups = new KafkaGroups(node, consumerGroups.offsets(), consumerGroups.coordinated());
         KafkaCalls calls =
                 new KafkaCalls(node, operations, groups, consumerGroups.coordinated(), consumerGroups.offsets());
-        int frameBytesMax = config.limits().batchBytesMax() * 2 + MESSAGE_OVERHEAD_BYTES;
+        ArrivalMemory arrivals = new ArrivalMemory(memory, Timer.of(node.timer()));
         port = new GatewayPort("kafka", config, config.kafkaPort(), Setting.LISTEN_KAFKA_PORT, tls, channel -> {
             KafkaConnection connection =
-                    new KafkaConnection(channel, node, calls, operations, authenticator, users.opened(), memory);
-            channel.pipeline().addLast(new KafkaFrames(frameBytesMax, connection), connection);
+                    new KafkaConnection(channel, node, calls, operations, authenticator, users.opened(), arrivals);
+            channel.pipeline().addLast(connection.frames(), connection);
         });
     }
 

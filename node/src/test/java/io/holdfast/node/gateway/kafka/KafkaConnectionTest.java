@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class KafkaConnectionTest {
     private static final short VERSION = 8;
     private static final short HEADER_VERSION = 1;
-    private static final int MEMORY = 200;
+    private static final int MEMORY = 1 << 20;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ClusterState state = new ClusterState("cluster", 1);
@@ -57,7 +58,13 @@ class KafkaConnectionTest {
                 null, state, null, new AccessControl(state, true), null, null, null, null, Runnable::run, null);
         AccessGuard guard = new AccessGuard(node.access(), state, new AuditLog(null), Runnable::run, timer);
         return new KafkaConnection(
-                over, node, null, new GatewayOperations(guard), authenticator, users.opened(), memory);
+                over,
+                node,
+                null,
+                new GatewayOperations(guard),
+                authenticator,
+                users.opened(),
+                new ArrivalMemory(memory, Timer.of(timer)));
     }
 
     @AfterEach
@@ -78,26 +85,11 @@ class KafkaConnectionTest {
     }
 
     @Test
-    void shouldRefuseRequestsThatTheNodeHasNoMemoryFor() {
-        EmbeddedChannel first = new EmbeddedChannel();
-        KafkaConnection waiting = connection(first);
-        first.pipeline().addLast(new KafkaFrames(1_000, waiting), waiting);
-        first.writeInbound(Unpooled.buffer().writeInt(MEMORY - 1).writeByte(0)); // the rest does not come
-        EmbeddedChannel second = new EmbeddedChannel();
-        KafkaConnection refused = connection(second);
-        second.pipeline().addLast(new KafkaFrames(1_000, refused), refused);
-        second.writeInbound(Unpooled.buffer().writeInt(MEMORY - 1).writeByte(0));
-        assertThat(second.isOpen()).isFalse();
-        assertThat(first.isOpen()).isTrue();
-
-        first.close();
-        assertThat(memory.used()).isZero();
-    }
-
-    @Test
     void shouldAnswerNothingBeforeTheLogin() {
-        channel.pipeline().addLast(connection);
-        channel.writeInbound(request(KafkaApi.METADATA, new MetadataRequestData().setTopics(null)));
+        channel.pipeline().addLast(connection.frames(), connection);
+        ByteBuf metadata = request(KafkaApi.METADATA, new MetadataRequestData().setTopics(null));
+        channel.writeInbound(
+                Unpooled.buffer().writeInt(metadata.readableBytes()).writeBytes(metadata));
         channel.runPendingTasks();
         assertThat(channel.<ByteBuf>readOutbound()).isNull();
         assertThat(channel.isOpen()).isFalse();
@@ -106,7 +98,7 @@ class KafkaConnectionTest {
     /** A fetch waits until the response to the one before has been sent. */
     @Test
     void shouldForgetAFetchThatWaitsWhenTheClientGoes() {
-        channel.pipeline().addLast(new KafkaFrames(1_000, connection), connection);
+        channel.pipeline().addLast(connection.frames(), connection);
         connection.become(Caller.proven(Principal.ofNode(1)));
         ByteBuf fetch = request(KafkaApi.FETCH, new FetchRequestData());
         ByteBuf both = Unpooled.buffer();

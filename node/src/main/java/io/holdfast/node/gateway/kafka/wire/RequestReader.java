@@ -1,0 +1,64 @@
+package io.holdfast.node.gateway.kafka.wire;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+
+/**
+ * Reads the fields of one request. Only records may make a request large: other fields become objects of many times their size, so their
+ * number and their bytes have limits. The records of each partition are copied, so that a batch which waits for a slow replica does not keep
+ * the whole request in memory.
+ */
+final class RequestReader extends ByteBufferAccessor {
+    static final int FIELDS_MAX = 1 << 20;
+    static final int FIELD_BYTES_MAX = 16 << 20;
+
+    private int fields;
+    private long fieldBytes;
+
+    RequestReader(ByteBuffer request) {
+        super(request);
+    }
+
+    /** Kafka's messages allocate a list for the length that it claims, unless that is above this number. */
+    @Override
+    public int remaining() {
+        return Math.min(super.remaining(), FIELDS_MAX);
+    }
+
+    @Override
+    public int readInt() {
+        count(0);
+        return super.readInt();
+    }
+
+    @Override
+    public long readLong() {
+        count(0);
+        return super.readLong();
+    }
+
+    @Override
+    public int readUnsignedVarint() {
+        count(0);
+        return super.readUnsignedVarint();
+    }
+
+    @Override
+    public byte[] readArray(int size) {
+        count(size);
+        return super.readArray(size);
+    }
+
+    @Override
+    public ByteBuffer readByteBuffer(int length) {
+        return ByteBuffer.wrap(super.readArray(length));
+    }
+
+    private void count(int bytes) {
+        fieldBytes += bytes;
+        if (++fields > FIELDS_MAX || fieldBytes > FIELD_BYTES_MAX) {
+            throw new IllegalArgumentException("besides records, a request may have " + FIELDS_MAX + " fields and "
+                    + FIELD_BYTES_MAX + " bytes of text");
+        }
+    }
+}
