@@ -10,8 +10,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the index of the last Raft entry, or batch of a journal, that is known to be flushed. If something up to there is missing or
- * unreadable, the log is damaged. The file {@code flushed} beside the log holds the index (8 bytes) and its CRC-32C (4 bytes). It is
+ * Records the index of the last Raft entry, batch of a journal or update of the state tables that is known to be flushed. If something up
+ * to there is missing or unreadable, the log is damaged. The file {@code flushed} beside the log holds the index (8 bytes) and its CRC-32C (4 bytes). It is
  * overwritten in place and not flushed separately. After a power failure it can therefore be some seconds old or missing, but its index is
  * never too high. One thread writes.
  */
@@ -20,7 +20,7 @@ public final class FlushedMark implements Closeable {
     private static final int BYTES = Long.BYTES + Integer.BYTES;
     public static final long NONE = -1;
 
-    private final Path file;
+    private final Path folder;
     private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);
     private @Nullable FileChannel channel;
     private long index = NONE;
@@ -28,7 +28,12 @@ public final class FlushedMark implements Closeable {
 
     /** @param folder of the log */
     public FlushedMark(Path folder) {
-        file = folder.resolve(NAME);
+ this.folder = folder;
+ }
+
+    /** Whether the folder has a mark, even an unreadable one. */
+    public static boolean exists(Path folder) {
+        return Files.exists(folder.resolve(NAME));
     }
 
     /** The stored index; {@link #NONE} if there is none or it is unreadable. */
@@ -53,13 +58,21 @@ public final class FlushedMark implements Closeable {
         }
         FileChannel to = channel;
         if (to == null) {
-            to = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            to = FileChannel.open(folder.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             channel = to;
         }
         buffer.clear().putLong(flushed);
         buffer.putInt(FrameHeader.crc(buffer.slice(0, Long.BYTES))).flip();
         to.write(buffer, 0);
         index = flushed;
+    }
+
+    /** Returns when the index that was set last is on disk, and the name of its file. */
+    public synchronized void force() throws IOException {
+        if (channel != null) {
+            channel.force(false);
+            DurableDirectory.force(folder);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.storage.state;
 
+import org.rocksdb.WALRecoveryMode;
 import io.holdfast.storage.state.StateTables.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,10 @@ final class DatabaseOptions implements AutoCloseable {
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setParanoidChecks(true)
+            // Ends at the first unreadable update. FlushedUpdates checks that none after it was flushed.
+            .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+            // All tables end with the same update, so that one number says where the write-ahead log must begin.
+            .setAtomicFlush(true)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
             .setMaxBackgroundJobs(2)

@@ -1,5 +1,11 @@
 package io.holdfast.storage.state;
 
+import java.io.UncheckedIOException;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Status;
+import org.rocksdb.WALRecoveryMode;
+import io.holdfast.storage.log.FlushedMark;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.FailedWriteException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -32,6 +38,8 @@ import org.rocksdb.WriteOptions;
  * <p>State that changes often is in memory, and is written here only in checkpoints. All rows of a checkpoint are in one atomic, flushed
  * {@link Update}. Between checkpoints, the Raft log is the write-ahead log. State that is too large for memory is written before the
  * checkpoint that makes it valid. Thread-safe. Nothing is cached.
+ *
+ * <p>Tables that have lost a flushed update do not open ({@link FlushedUpdates}).
  */
 public final class StateTables implements Closeable {
     /** Each table is a column family. */
@@ -50,6 +58,11 @@ public final class StateTables implements Closeable {
         }
     }
 
+    /** Larger tables would delay a start. The scrubber verifies them. */
+    private static final long VERIFIED_AT_START_BYTES_MAX = 256L << 20;
+
+    private final Path directory;
+    private final FlushedMark flushed;
     private final DatabaseOptions options;
     private final WriteOptions synced;
     private final WriteOptions unsynced;
@@ -61,7 +74,9 @@ public final class StateTables implements Closeable {
 
     private boolean closed;
 
-    private StateTables(DatabaseOptions options, RocksDB db, List<ColumnFamilyHandle> handles) {
+    private StateTables(Path directory, DatabaseOptions options, RocksDB db, List<ColumnFamilyHandle> handles) {
+        this.directory = directory;
+        this.flushed = new FlushedMark(directory);
         this.options = options;
         this.db = db;
         this.handles = handles;
@@ -78,6 +93,7 @@ public final class StateTables implements Closeable {
      *
      * @param nativeDirectory where the library of RocksDB is unpacked. Use the same at each start, so that killed processes leave only one
      *     copy
+     * @throws DamagedLogException if something that was flushed is missing or unreadable
      */
     public static StateTables open(Path directory, Path nativeDirectory) throws IOException {
         Files.createDirectories(directory);
@@ -86,12 +102,52 @@ public final class StateTables implements Closeable {
         RocksDB.loadLibrary();
         DatabaseOptions options = new DatabaseOptions();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
+        StateTables tables;
         try {
+            FlushedUpdates.check(directory);
+            if (!FlushedMark.exists(directory)) { // nothing says what was flushed, so only the last update may be incomplete
+                options.database().setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
+            }
             RocksDB db = RocksDB.open(options.database(), directory.toString(), options.families(), handles);
-            return new StateTables(options, db, handles);
+            tables = new StateTables(directory, options, db, handles);
         } catch (RocksDBException e) {
             options.close();
-            throw new IOException("cannot open the state tables in " + directory + ": " + e.getMessage(), e);
+            throw failed("open", directory, e);
+        } catch (IOException e) {
+            options.close();
+            throw e;
+        }
+        try {
+            tables.begin();
+            return tables;
+        } catch (IOException e) {
+            tables.close();
+            throw e;
+        }
+    }
+
+    private void begin() throws IOException {
+        if (db.getLiveFilesMetaData().stream().mapToLong(LiveFileMetaData::size).sum() <= VERIFIED_AT_START_BYTES_MAX) {
+            verify();
+        }
+        flushed.set(db.getLatestSequenceNumber()); // RocksDB has flushed what it recovered
+        flushed.force();
+    }
+
+    /**
+     * Reads all files of the tables, and compares them with their checksums.
+     *
+     * @throws DamagedLogException if one does not match
+     */
+    public void verify() throws IOException {
+        open.readLock().lock();
+        try {
+            checkOpen();
+            db.verifyChecksum();
+        } catch (RocksDBException e) {
+            throw failed("verify", directory, e);
+        } finally {
+            open.readLock().unlock();
         }
     }
 
@@ -101,7 +157,7 @@ public final class StateTables implements Closeable {
             checkOpen();
             return db.get(family(table), key);
         } catch (RocksDBException e) {
-            throw failed("read", table, e);
+            throw failed("read", directory, e);
         } finally {
             open.readLock().unlock();
         }
@@ -140,7 +196,7 @@ public final class StateTables implements Closeable {
                 rows.status();
             }
         } catch (RocksDBException e) {
-            throw failed("scan", table, e);
+            throw failed("scan", directory, e);
         } finally {
             open.readLock().unlock();
         }
@@ -233,11 +289,23 @@ public final class StateTables implements Closeable {
             for (Update.Step step : update.steps) {
                 step.addTo(batch, this);
             }
+            long before = db.getLatestSequenceNumber();
             db.write(how, batch);
+            if (how.sync()) { // not the latest number, which may belong to a later update that is not flushed
+                mark(before + batch.count());
+            }
         } catch (RocksDBException e) {
-            throw new FailedWriteException("cannot write the state tables: " + e.getMessage(), e);
+            throw new FailedWriteException(String.valueOf(failed("write", directory, e).getMessage()), e);
         } finally {
             open.readLock().unlock();
+        }
+    }
+
+    private void mark(long update) throws FailedWriteException {
+        try {
+            flushed.set(update);
+        } catch (IOException e) {
+            throw new FailedWriteException("cannot write the state tables in " + directory + ": " + e.getMessage(), e);
         }
     }
 
@@ -255,8 +323,22 @@ public final class StateTables implements Closeable {
         }
     }
 
-    private static IOException failed(String what, Table table, RocksDBException e) {
-        return new IOException("cannot " + what + " state table " + table + ": " + e.getMessage(), e);
+    private static IOException failed(String what, Path directory, RocksDBException e) {
+        String message = String.valueOf(e.getMessage());
+        Status status = e.getStatus();
+        // RocksDB has no codes of their own for a file, or a table in the manifest, that is gone.
+        boolean isDamage = (status != null && status.getCode() == Status.Code.Corruption)
+                || message.contains("No such file")
+                || message.contains("Column family not found");
+        return isDamage
+                ? damaged(directory, message)
+                : new IOException("cannot " + what + " the state tables in " + directory + ": " + message, e);
+    }
+
+    static DamagedLogException damaged(Path directory, String what) {
+        return new DamagedLogException("the state tables in " + directory + " are damaged, so this node may have forgotten"
+                + " records. Start it with an empty data directory, so that it gets new copies; if no other node has"
+                + " them, restore a backup: " + what);
     }
 
     private static boolean startsWith(byte[] key, byte[] prefix) {
@@ -276,6 +358,9 @@ public final class StateTables implements Closeable {
             synced.close();
             unsynced.close();
             options.close();
+            flushed.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } finally {
             open.writeLock().unlock();
         }

@@ -1,5 +1,14 @@
 package io.holdfast.storage.state;
 
+import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.log.DamagedLogException;
+import java.util.stream.Stream;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.Files;
+import java.util.Comparator;
+import java.util.Arrays;
+import java.util.TreeMap;
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -54,6 +63,124 @@ class StateTablesTest {
         tables.close();
         tables.close();
         assertThatThrownBy(() -> tables.get(Table.NODE, bytes("k"))).isInstanceOf(IOException.class);
+    }
+
+    /** Each file is damaged at several places, in several ways. The tables must have all rows, or not open. */
+    @Test
+    void shouldNeverOpenWithoutAFlushedUpdate() throws Exception {
+        List<String> written = writeOverRestarts();
+        Map<Path, byte[]> intact = files();
+
+        for (Map.Entry<Path, byte[]> file : intact.entrySet()) {
+            String name = file.getKey().getFileName().toString();
+            if (!name.matches("CURRENT|MANIFEST.*|.*\\.log|.*\\.sst|flushed")) {
+                continue;
+            }
+            byte[] bytes = file.getValue();
+            int places = name.endsWith(".sst") ? 1 : 8;
+            for (int place = 0; place < places; place++) {
+                int at = (int) ((long) bytes.length * place / places);
+                restore(intact);
+                byte[] flipped = bytes.clone();
+                flipped[at] ^= 1;
+                Files.write(file.getKey(), flipped);
+                assertWholeOrRefused(written, name + " with a wrong bit at " + at);
+                restore(intact);
+                Files.write(file.getKey(), Arrays.copyOf(bytes, at));
+                assertWholeOrRefused(written, name + " cut at " + at);
+            }
+            restore(intact);
+            Files.delete(file.getKey());
+            assertWholeOrRefused(written, name + " deleted");
+        }
+    }
+
+    @Test
+    void shouldOpenWithoutUpdatesThatWereNotFlushed() throws Exception {
+        List<String> written = writeOverRestarts();
+        long flushedBytes;
+        try (StateTables tables = open()) {
+            tables.write(new Update().put(Table.NODE, bytes("k"), bytes("flushed")));
+            flushedBytes = Files.size(writeAheadLog());
+            tables.writeAhead(new Update().put(Table.COMPONENTS, bytes("y"), new byte[100_000]));
+            tables.writeAhead(new Update().put(Table.COMPONENTS, bytes("z"), bytes("its page reached the disk")));
+        }
+        byte[] log = Files.readAllBytes(writeAheadLog());
+        Arrays.fill(log, (int) flushedBytes + 100, (int) flushedBytes + 4196, (byte) 7);
+        Files.write(writeAheadLog(), log);
+
+        for (int start = 0; start < 2; start++) {
+            try (StateTables tables = open()) {
+                assertThat(rows(tables, "")).isEqualTo(written);
+                assertThat(tables.get(Table.NODE, bytes("k"))).isEqualTo(bytes("flushed"));
+            }
+        }
+    }
+
+    @Test
+    void shouldOpenTablesOfAVersionWithoutAMarkUnlessTheirLogIsDamaged() throws Exception {
+        List<String> written = writeOverRestarts();
+        Files.delete(directory.resolve("state/flushed"));
+        Map<Path, byte[]> intact = files();
+        byte[] log = Files.readAllBytes(writeAheadLog());
+
+        log[20] ^= 1;
+        Files.write(writeAheadLog(), log);
+        assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
+
+        restore(intact);
+        Files.write(writeAheadLog(), Arrays.copyOf(log, 25), StandardOpenOption.APPEND); // an incomplete update
+        try (StateTables tables = open()) {
+            assertThat(rows(tables, "")).isEqualTo(written);
+        }
+    }
+
+    /** Leaves rows in table files and in the write-ahead log. */
+    private List<String> writeOverRestarts() throws IOException {
+        List<String> written = new ArrayList<>();
+        for (int start = 0; start < 3; start++) {
+            try (StateTables tables = open()) {
+                for (int i = 0; i < 5; i++) {
+                    tables.write(new Update().put(Table.COMPONENTS, bytes("k" + start + i), bytes("v")));
+                    written.add("k" + start + i + "=v");
+                }
+            }
+        }
+        return written;
+    }
+
+    private void assertWholeOrRefused(List<String> written, String damage) throws IOException {
+        try (StateTables tables = open()) {
+            assertThat(rows(tables, "")).as(damage).isEqualTo(written);
+        } catch (IOException e) {
+            assertThat(e).as(damage).hasMessageContaining("Start it with an empty data directory");
+            assertThatThrownBy(this::open).as("%s, at the next start", damage).isInstanceOf(DamagedLogException.class);
+        }
+    }
+
+    private Path writeAheadLog() throws IOException {
+        return files().keySet().stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private Map<Path, byte[]> files() throws IOException {
+        Map<Path, byte[]> files = new TreeMap<>();
+        try (Stream<Path> all = Files.list(directory.resolve("state"))) {
+            for (Path file : all.toList()) {
+                files.put(file, Files.readAllBytes(file));
+            }
+        }
+        return files;
+    }
+
+    private void restore(Map<Path, byte[]> files) throws IOException {
+        DurableDirectory.deleteTree(directory.resolve("state"));
+        Files.createDirectory(directory.resolve("state"));
+        for (Map.Entry<Path, byte[]> file : files.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
     }
 
     private StateTables open() throws IOException {
