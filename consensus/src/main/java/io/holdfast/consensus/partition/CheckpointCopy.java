@@ -1,5 +1,8 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.storage.log.LogIdentity;
+import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.CheckpointFiles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.raft.GroupId;
@@ -33,6 +36,9 @@ final class CheckpointCopy implements Closeable {
     private final CheckpointRows tables;
     /** Bytes of the segments that are on disk here. */
     private final Map<String, Long> copied = new TreeMap<>();
+
+    /** Bytes of the segments that earlier transfers have verified. */
+    private final Map<String, Long> verified = new TreeMap<>();
 
     private @Nullable PartitionCheckpoint checkpoint;
     private boolean isComplete;
@@ -102,15 +108,16 @@ final class CheckpointCopy implements Closeable {
                 StandardOpenOption.WRITE);
         if (first.getPosition() == 0) {
             opened.truncate(0);
+ verified.remove(first.getFile());
         }
         return opened.position(opened.size());
     }
 
     /**
-     * Ends a transfer. Its files are then on disk.
+     * Ends a transfer. Its files are then on disk, and match the checksums that were made when their records were written.
      *
      * @return whether another transfer is needed, because the sender has taken newer checkpoints meanwhile
-     * @throws IOException if the transfer was incomplete
+     * @throws IOException if the transfer was incomplete, or the copy is damaged
      */
     boolean end() throws IOException {
         closeFile();
@@ -118,7 +125,21 @@ final class CheckpointCopy implements Closeable {
             throw new IOException("the checkpoint is incomplete: the sender ended the transfer early");
         }
         deleteOthers(checkpoint);
+        verify(checkpoint);
         return isOutdated;
+    }
+
+    /** The checksum of a chunk says nothing about the sender's disk, and a sender of an earlier version does not verify its files. */
+    private void verify(PartitionCheckpoint received) throws IOException {
+        LogIdentity identity = new LogIdentity(group.topicId(), group.partition());
+        try (CheckpointFiles files = CheckpointFiles.open(folder, identity, CheckpointRows.toLog(received))) {
+            for (CheckpointFiles.OpenSegment segment : files.segments()) {
+                segment.verify(verified.getOrDefault(segment.data().name(), 0L));
+                verified.put(segment.data().name(), segment.data().bytes());
+            }
+        } catch (DamagedLogException e) { // the replica here is not damaged
+            throw new IOException("the copy is not used; run holdfast scrub to check its source: " + e.getMessage());
+        }
     }
 
     /** Deletes files that this checkpoint does not name any more. */

@@ -1,5 +1,9 @@
 package io.holdfast.consensus.partition;
 
+import org.jspecify.annotations.Nullable;
+import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.CheckpointFiles.OpenSegment;
+import io.holdfast.storage.log.CheckpointFiles.OpenFile;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.internal.v1.CheckpointEnd;
 import io.holdfast.internal.v1.CheckpointStart;
@@ -43,9 +47,13 @@ final class CheckpointTransfers {
     /** A longer transfer does not hold back checkpoints any more. */
     static final long SHORT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
+    /** After this time, a transfer is tried again, because the damaged records may have been trimmed. */
+    static final long AFTER_DAMAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final LongSupplier nanoTime;
     private final Set<Outgoing> running = ConcurrentHashMap.newKeySet();
     private final CatchUp catchUp = new CatchUp();
+    private volatile @Nullable Damage damage;
 
     CheckpointTransfers(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -58,49 +66,33 @@ final class CheckpointTransfers {
     }
 
     /**
-     * Opens all files and takes a snapshot of the tables at once, so that a later trim can delete the files without affecting the transfer.
+     * Begins a transfer, which closes the checkpoint.
+     *
+     * @throws DamagedLogException if a transfer has just met damage; receivers ask again at once, and would copy all before it each time
      */
-    Outgoing open(
-            FetchCheckpointRequest request, PartitionCheckpoint checkpoint, PartitionLog log, CheckpointRows tables)
-            throws IOException {
-        Outgoing outgoing = new Outgoing(request, checkpoint, tables, tables.view());
-        running.add(outgoing);
-        try {
-            for (SegmentFiles.Part part : SegmentFiles.of(log.directory(), CheckpointRows.toLog(checkpoint))) {
-                outgoing.files.add(new OpenFile(
-                        part.file().getFileName().toString(),
-                        FileChannel.open(part.file(), StandardOpenOption.READ),
-                        part.bytes()));
-            }
-            return outgoing;
-        } catch (IOException e) {
-            outgoing.close();
-            throw e;
+    Outgoing open(FetchCheckpointRequest request, StoredCheckpoint stored) throws IOException {
+        Damage found = damage;
+        if (found != null && nanoTime.getAsLong() - found.atNanos < AFTER_DAMAGE_NANOS) {
+            stored.close();
+            throw new DamagedLogException(found.what);
         }
+        Outgoing outgoing = new Outgoing(request, stored);
+        running.add(outgoing);
+        return outgoing;
     }
 
-    private record OpenFile(String name, FileChannel channel, long bytes) {}
+    private record Damage(String what, long atNanos) {}
 
     /** A checkpoint that is being sent. */
     final class Outgoing implements Closeable {
         private final FetchCheckpointRequest request;
-        private final PartitionCheckpoint checkpoint;
-        private final List<OpenFile> files = new ArrayList<>();
-
-        private final CheckpointRows tables;
-        private final StateTables.View view;
+        private final StoredCheckpoint stored;
         private final long beganNanos = nanoTime.getAsLong();
         private boolean isComplete;
 
-        private Outgoing(
-                FetchCheckpointRequest request,
-                PartitionCheckpoint checkpoint,
-                CheckpointRows tables,
-                StateTables.View view) {
+        private Outgoing(FetchCheckpointRequest request, StoredCheckpoint stored) {
             this.request = request;
-            this.checkpoint = checkpoint;
-            this.tables = tables;
-            this.view = view;
+            this.stored = stored;
         }
 
         /** Whether the Raft log must keep the entries after this checkpoint. */
@@ -118,7 +110,18 @@ final class CheckpointTransfers {
             return isComplete;
         }
 
+        /** @throws DamagedLogException if something does not match its checksum; it is not sent then */
         void send(Consumer<FetchCheckpointResponse> to) throws IOException {
+            try {
+                sendAll(to);
+            } catch (DamagedLogException e) {
+                damage = new Damage(String.valueOf(e.getMessage()), nanoTime.getAsLong());
+                throw e;
+            }
+        }
+
+        private void sendAll(Consumer<FetchCheckpointResponse> to) throws IOException {
+            PartitionCheckpoint checkpoint = stored.checkpoint();
             Map<String, Long> copied = new HashMap<>();
             if (request.getLogFolder().equals(checkpoint.getLogFolder())) {
                 request.getCopiedFilesList().forEach(file -> copied.put(file.getFile(), file.getBytes()));
@@ -126,10 +129,13 @@ final class CheckpointTransfers {
             to.accept(FetchCheckpointResponse.newBuilder()
                     .setStart(CheckpointStart.newBuilder().setPartition(checkpoint))
                     .build());
-            for (OpenFile file : files) {
-                long there = copied.getOrDefault(file.name, 0L);
-                if (there < file.bytes || there == 0) {
-                    sendFile(file, there, to);
+            for (OpenSegment segment : stored.files().segments()) {
+                segment.verify(copied.getOrDefault(segment.data().name(), 0L));
+                for (OpenFile file : segment.files()) {
+                    long there = copied.getOrDefault(file.name(), 0L);
+                    if (there < file.bytes() || there == 0) {
+                        sendFile(file, there, to);
+                    }
                 }
             }
             sendRows(to);
@@ -138,11 +144,10 @@ final class CheckpointTransfers {
                     .build());
         }
 
-        /** Sends the rows that this replica would itself load after a restart. */
         private void sendRows(Consumer<FetchCheckpointResponse> to) throws IOException {
             StoredRows.Builder chunk = StoredRows.newBuilder();
             int[] bytes = {0};
-            tables.readAll(view, checkpoint.getRowsGeneration(), (key, value) -> {
+            stored.readRows((key, value) -> {
                 bytes[0] += key.remaining() + value.length;
                 chunk.addRows(StoredRow.newBuilder()
                         .setKey(UnsafeByteOperations.unsafeWrap(key))
@@ -159,17 +164,11 @@ final class CheckpointTransfers {
 
         private void sendFile(OpenFile file, long from, Consumer<FetchCheckpointResponse> to) throws IOException {
             long position = from;
-            while (position < file.bytes || position == 0) {
-                ByteBuffer data = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, file.bytes - position));
-                while (data.hasRemaining()) {
-                    if (file.channel.read(data, position + data.position()) < 0) {
-                        throw new IOException(file.name + " is shorter than its checkpoint says");
-                    }
-                }
-                data.flip();
+            while (position < file.bytes() || position == 0) {
+                ByteBuffer data = file.read(position, CHUNK_BYTES);
                 to.accept(FetchCheckpointResponse.newBuilder()
                         .setChunk(FileChunk.newBuilder()
-                                .setFile(file.name)
+                                .setFile(file.name())
                                 .setPosition(position)
                                 .setCrc(crc(data))
                                 .setData(UnsafeByteOperations.unsafeWrap(data)))
@@ -183,10 +182,7 @@ final class CheckpointTransfers {
 
         @Override
         public void close() throws IOException {
-            view.close();
-            for (OpenFile file : files) {
-                file.channel.close();
-            }
+            stored.close();
             if (isComplete()) { // the receiver of a failed transfer has nothing to continue from
                 long now = nanoTime.getAsLong();
                 catchUp.begin(now - beganNanos, now);

@@ -119,6 +119,14 @@ final class HibernatedLog implements Closeable {
         }
     }
 
+    /** Opens the checkpoint. The caller closes it. */
+    synchronized StoredCheckpoint stored() throws IOException {
+        if (frozen) {
+            throw new IOException("the replica is being opened or closed");
+        }
+        return StoredCheckpoint.last(paths, identity, rows);
+    }
+
     private synchronized PartitionLog open() throws IOException {
         usedNanos = System.nanoTime();
         PartitionLog open = log;

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.storage.log.DamagedLogException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -332,14 +333,23 @@ final class PartitionMachine extends GroupMachine {
         synchronized (stateLock()) {
             checkpoint(); // the newer, the fewer entries follow
             ensureCheckpoint(request.getMinIndex()); // even if another receiver then has to copy again
-            PartitionCheckpoint checkpoint = rows.checkpoint();
-            if (checkpoint == null) {
-                throw new IOException(groupId() + " has lost its checkpoint");
+            if (rows.checkpoint() == null) {
+                throw new DamagedLogException(groupId() + " has lost its checkpoint");
             }
-            outgoing = transfers.open(request, checkpoint, log(), rows);
+            outgoing = transfers.open(request, stored());
         }
         try (outgoing) {
             outgoing.send(part);
+        }
+    }
+
+    /** Opens the last checkpoint. The caller closes it. */
+    StoredCheckpoint stored() throws IOException {
+        synchronized (stateLock()) {
+            if (released) { // its files may be deleted
+                throw new IOException(groupId() + " is closed");
+            }
+            return StoredCheckpoint.last(paths, identity, rows);
         }
     }
 

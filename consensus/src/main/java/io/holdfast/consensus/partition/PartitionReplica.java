@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.storage.log.DamagedLogException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.holdfast.consensus.Refusal;
@@ -362,13 +363,17 @@ public final class PartitionReplica implements Replica {
         return activate().thenCompose(ok -> whenOpen.get());
     }
 
-    /** Streams the last checkpoint to a replica that is far behind. Blocks until it is sent. */
+    /** Streams the last checkpoint to a replica that is far behind. Blocks until it is sent. Reports damage like a read. */
     public void sendCheckpoint(FetchCheckpointRequest request, Consumer<FetchCheckpointResponse> part)
             throws IOException {
         PartitionMachine open = lifecycle.machine();
         if (open == null) {
             throw new IOException(group.group() + " is hibernated here");
         }
-        open.sendCheckpoint(request, part);
+        try {
+            open.sendCheckpoint(request, part);
+        } catch (DamagedLogException e) {
+            throw log.reported(e);
+        }
     }
 }

@@ -122,6 +122,7 @@ final class ReplicaLifecycle {
     /** Called when the replica could not be opened, or is being deleted. */
     synchronized void failed(String reason) {
         if (phase instanceof Closed closed) {
+            closed.log.freeze();
             phase = new Closed(closed.log, closed.isHibernated, reason);
         }
     }

@@ -18,7 +18,9 @@ import java.util.function.Consumer;
  * the method says otherwise.
  */
 public final class ReplicaLog implements ReadableLog {
-    private final PartitionReplica replica;
+    private static final int PIECE_BYTES = 1 << 20;
+
+ private final PartitionReplica replica;
     private final Consumer<String> onDamage;
     private volatile long bytesWrittenBefore;
     private volatile long flushesBefore;
@@ -67,6 +69,27 @@ public final class ReplicaLog implements ReadableLog {
         return new Checked(slice.bytes().remaining(), slice.nextOffset());
     }
 
+    /**
+     * Compares the files and rows of the last checkpoint with their checksums, also those that are only read when the replica is opened.
+     * Reports damage like a read.
+     *
+     * @param withBatches whether to read all batches, also those after the checkpoint; false for a caller that reads them at its own pace
+     * @throws IOException if something is damaged, or the replica is being opened or closed
+     */
+    public void verify(boolean withBatches) throws IOException {
+        try (StoredCheckpoint stored = replica.lifecycle().<StoredCheckpoint, RuntimeException>ask(PartitionMachine::stored, HibernatedLog::stored)) {
+            stored.verify(withBatches);
+            long end = withBatches ? replica.highWatermark() : 0;
+            long offset = stored.checkpoint().getNextOffset();
+            while (offset < end) {
+                Checked piece = check(offset, PIECE_BYTES);
+                offset = piece.bytes() == 0 ? end : piece.nextOffset();
+            }
+        } catch (DamagedLogException e) {
+            throw reported(e);
+        }
+    }
+
     /** The result of {@link #check}. */
     public record Checked(int bytes, long nextOffset) {}
 
@@ -75,8 +98,7 @@ public final class ReplicaLog implements ReadableLog {
         try {
             return slice(offset, untilOffset, bytesMax, ReadMemory.FRESH);
         } catch (DamagedLogException e) {
-            onDamage.accept(String.valueOf(e.getMessage()));
-            throw e;
+            throw reported(e);
         } catch (OffsetOutOfRangeException e) { // the log was trimmed or replaced
             return LogSlice.empty(Math.max(offset, startOffset()));
         }
@@ -151,10 +173,16 @@ public final class ReplicaLog implements ReadableLog {
                 Map.of("log_start_offset", Long.toString(start), "high_watermark", Long.toString(end)));
     }
 
+    /** Reports damage to the host, and returns it. */
+    DamagedLogException reported(DamagedLogException damage) {
+        onDamage.accept(String.valueOf(damage.getMessage()));
+        return damage;
+    }
+
     /** Translates a read failure into a refusal. Reports damage to the host. */
     Refusal damaged(IOException e) {
-        if (e instanceof DamagedLogException) {
-            onDamage.accept(String.valueOf(e.getMessage()));
+        if (e instanceof DamagedLogException damage) {
+ reported(damage);
             return Refusal.of(
                     ErrorReason.ERROR_REASON_DATA_DAMAGED,
                     "read from another replica: this one is damaged at that offset: " + e.getMessage());

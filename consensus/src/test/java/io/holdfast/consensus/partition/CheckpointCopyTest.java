@@ -1,5 +1,12 @@
 package io.holdfast.consensus.partition;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.storage.log.DamagedLogException;
+import com.google.protobuf.ByteString;
+import java.util.function.UnaryOperator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,6 +53,7 @@ class CheckpointCopyTest {
     private PartitionLog log;
     private CheckpointCopy copy;
     private long index;
+ private UnaryOperator<FetchCheckpointResponse> onTheWay = UnaryOperator.identity();
     /** Of batches, in the last transfer. */
     private long copiedBytes;
 
@@ -56,7 +64,7 @@ class CheckpointCopyTest {
         log = PartitionLog.open(folder.resolve("log"), IDENTITY, SEGMENTS, LogCheckpoint.EMPTY, ExpectedFrames.NONE);
         Path received = Files.createDirectory(folder.resolve("copy"));
         copy = new CheckpointCopy(
-                GroupId.ofPartition(5, 1), received, new CheckpointRows(tables, GroupId.ofPartition(5, 1)));
+                GroupId.ofPartition(5, 0), received, new CheckpointRows(tables, GroupId.ofPartition(5, 1)));
     }
 
     @AfterEach
@@ -87,14 +95,14 @@ class CheckpointCopyTest {
         PartitionCheckpoint checkpoint = sender.checkpoint();
         assertThat(checkpoint).isNotNull();
         copiedBytes = 0;
-        try (CheckpointTransfers.Outgoing outgoing = transfers.open(copy.begin(0), checkpoint, log, sender)) {
+        try (CheckpointTransfers.Outgoing outgoing = transfers.open(copy.begin(0), new StoredCheckpoint(checkpoint, log.directory(), IDENTITY, sender))) {
             outgoing.send(part -> {
                 during.accept(part);
                 if (part.getChunk().getFile().endsWith(".batches")) {
                     copiedBytes += part.getChunk().getData().size();
                 }
                 try {
-                    copy.take(part);
+                    copy.take(onTheWay.apply(part));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -176,5 +184,91 @@ class CheckpointCopyTest {
         assertThat(transfer(part -> {})).isFalse();
         assertThat(copiedBytes).isEqualTo(all);
         assertEqualLogs();
+    }
+
+    /** The first batch begins at 72. Its length, format and checksum are at 80, 88 and 89, outside of what the checksum covers. */
+    @ParameterizedTest
+    @CsvSource({"batches, 10", "batches, 83", "batches, 88", "batches, 90", "batches, 5000", "index, 3", "index, 200", "removed, 5"})
+    void shouldNotSendDamage(String suffix, int position) throws Exception {
+        write(25);
+        log.remove(List.of(new OffsetRange(2, 3)));
+        write(1);
+        flip(suffix, position);
+
+        assertThatThrownBy(() -> transfer(part -> assertThat(part.hasChunk()).isFalse()))
+                .isInstanceOf(DamagedLogException.class)
+                .hasMessageContaining(suffix);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {88, 90})
+    void shouldNotReadABatchWithAWrongFormatOrChecksumField(int position) throws Exception {
+        write(1);
+        flip("batches", position);
+
+        assertThatThrownBy(() -> log.read(0, 1, 1)).isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void shouldNeitherReadNorSendAnIndexWithAMisplacedEntry() throws Exception {
+        write(5);
+        Path file = log.directory().resolve("0000000000.index");
+        byte[] bytes = Files.readAllBytes(file);
+        System.arraycopy(bytes, 64, bytes, 3 * 64, 64);
+        Files.write(file, bytes);
+
+        assertThatThrownBy(() -> log.read(0, 5, 1 << 20)).isInstanceOf(DamagedLogException.class);
+        assertThatThrownBy(() -> transfer(part -> {})).isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void shouldReportAMissingFileAsDamage() throws Exception {
+        write(25);
+        Files.delete(log.directory().resolve("0000000001.index"));
+
+        assertThatThrownBy(() -> transfer(part -> {})).isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void shouldSendAgainWhenTheDamagedRecordsAreTrimmed() throws Exception {
+        write(25);
+        flip("batches", 500);
+        assertThatThrownBy(() -> transfer(part -> {})).isInstanceOf(DamagedLogException.class);
+        log.trim(1);
+        write(1);
+        assertThatThrownBy(() -> transfer(part -> {})).as("at once").isInstanceOf(DamagedLogException.class);
+
+        nowNanos += CheckpointTransfers.AFTER_DAMAGE_NANOS;
+        transfer(part -> {});
+
+        assertEqualLogs();
+    }
+
+    /** A sender of an earlier version makes the checksum of a chunk from whatever its disk returns. */
+    @ParameterizedTest
+    @ValueSource(strings = {".batches", ".index"})
+    void shouldNotAcceptDamageWithARightChecksumOfItsChunk(String suffix) throws Exception {
+        write(25);
+        onTheWay = part -> {
+            if (!part.getChunk().getFile().endsWith(suffix)) {
+                return part;
+            }
+            byte[] data = part.getChunk().getData().toByteArray();
+            data[data.length - 1] ^= 1;
+            return part.toBuilder()
+                    .setChunk(part.getChunk().toBuilder()
+                            .setData(ByteString.copyFrom(data))
+                            .setCrc(CheckpointTransfers.crc(ByteBuffer.wrap(data))))
+                    .build();
+        };
+
+        assertThatThrownBy(() -> transfer(part -> {})).hasMessageContaining("the copy is not used");
+    }
+
+    private void flip(String suffix, int position) throws IOException {
+        Path file = log.directory().resolve("0000000000." + suffix);
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[position] ^= 1;
+        Files.write(file, bytes);
     }
 }

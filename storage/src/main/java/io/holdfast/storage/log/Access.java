@@ -1,5 +1,6 @@
 package io.holdfast.storage.log;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -21,9 +22,12 @@ enum Access {
     /**
      * Opens a file whose start a checkpoint covers.
      *
-     * @throws DamagedLogException if it is shorter than the checkpoint says
+     * @throws DamagedLogException if it is missing, or shorter than the checkpoint says
      */
     FileChannel open(Path file, long bytes) throws IOException {
+        if (!Files.exists(file)) {
+            throw new DamagedLogException("the checkpoint names " + file + " but it is not there");
+        }
         FileChannel channel = open(file);
         boolean opened = false;
         try {

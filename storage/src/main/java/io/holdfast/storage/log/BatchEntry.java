@@ -1,10 +1,12 @@
 package io.holdfast.storage.log;
 
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
 import java.nio.ByteBuffer;
 
 /**
  * One line of a batch index: a batch whose records exist, and where its bytes are. 64 bytes, big-endian
- * (docs/formats/batch-index.md).
+ * (docs/formats/segment.md).
  *
  * <pre>
  *  0  uint64  base offset: offset of the first new record
@@ -53,6 +55,13 @@ public record BatchEntry(
     /** Offset after the last record. */
     public long nextOffset() {
         return baseOffset + recordCount;
+    }
+
+    /** An entry that was written to the wrong place of its index matches its checksum, and would hide the records of another. */
+    void checkFollows(@Nullable BatchEntry before, Path index) throws DamagedLogException {
+        if (before != null && (baseOffset < before.nextOffset() || position <= before.position)) {
+            throw new DamagedLogException(index + " has offset " + baseOffset + " after offset " + before.baseOffset);
+        }
     }
 
     ByteBuffer encode() {

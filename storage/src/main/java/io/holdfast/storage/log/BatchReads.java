@@ -44,9 +44,12 @@ final class BatchReads {
         List<BatchEntry> chosen = new ArrayList<>();
         long bytes = 0;
         long end = offset;
+ BatchEntry before = null;
         while (true) {
             List<BatchEntry> entries = segment.index().list(ordinal, Integer.MAX_VALUE);
             for (BatchEntry entry : entries) {
+                entry.checkFollows(before, segment.index().file());
+                before = entry;
                 if (entry.baseOffset() >= limit) {
                     return new Chosen(chosen, Math.max(end, limit));
                 }

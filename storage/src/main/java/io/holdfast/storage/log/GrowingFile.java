@@ -1,5 +1,6 @@
 package io.holdfast.storage.log;
 
+import java.nio.channels.ClosedChannelException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -144,7 +145,14 @@ final class GrowingFile implements Closeable {
         long at = position;
         int limit = into.limit();
         while (into.position() < limit) {
-            int n = channel.read(into.limit(Math.min(limit, into.position() + PIECE_BYTES)), at);
+            int n;
+            try {
+                n = channel.read(into.limit(Math.min(limit, into.position() + PIECE_BYTES)), at);
+            } catch (ClosedChannelException e) {
+                throw e;
+            } catch (IOException e) { // a bad sector
+                throw new DamagedLogException(file + " cannot be read at " + at + ": " + e.getMessage());
+            }
             if (n < 0) {
                 throw new DamagedLogException(file + " ends at " + at + ", " + into.remaining() + " bytes too early");
             }

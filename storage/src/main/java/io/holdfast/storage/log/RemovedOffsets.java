@@ -71,15 +71,20 @@ final class RemovedOffsets implements Closeable {
     }
 
     private void load(long ranges) throws IOException {
-        OffsetSet loaded = OffsetSet.EMPTY;
-        for (long from = 0; from < ranges; from += RANGES_PER_READ) {
-            loaded = loaded.with(read(from, (int) Math.min(RANGES_PER_READ, ranges - from)));
-        }
+        offsets = readAll(file, channel, ranges);
         count = ranges;
-        offsets = loaded;
     }
 
-    private OffsetSet read(long firstRange, int ranges) throws IOException {
+    /** Reads the first ranges of a file, and compares them with their checksums. */
+    static OffsetSet readAll(Path file, FileChannel channel, long ranges) throws IOException {
+        OffsetSet loaded = OffsetSet.EMPTY;
+        for (long from = 0; from < ranges; from += RANGES_PER_READ) {
+            loaded = loaded.with(read(file, channel, from, (int) Math.min(RANGES_PER_READ, ranges - from)));
+        }
+        return loaded;
+    }
+
+    private static OffsetSet read(Path file, FileChannel channel, long firstRange, int ranges) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(ranges * BYTES);
         GrowingFile.readFully(channel, bytes, firstRange * BYTES, file);
         List<OffsetRange> read = new ArrayList<>(ranges);

@@ -20,15 +20,19 @@ public final class SegmentFiles {
     private SegmentFiles() {}
 
     public static List<Part> of(Path directory, LogCheckpoint checkpoint) {
+        return checkpoint.segments().stream()
+                .flatMap(segment -> of(directory, segment).stream())
+                .toList();
+    }
+
+    /** The batches, the index, and the removed offsets if there are any. */
+    static List<Part> of(Path directory, SegmentState segment) {
+        SegmentName name = new SegmentName(segment.id(), segment.generation());
         List<Part> parts = new ArrayList<>();
-        for (SegmentState segment : checkpoint.segments()) {
-            SegmentName name = new SegmentName(segment.id(), segment.generation());
-            parts.add(new Part(name.in(directory, Segment.DATA_SUFFIX), segment.appliedBytes()));
-            parts.add(new Part(name.in(directory, Segment.INDEX_SUFFIX), segment.indexEntries() * BatchEntry.BYTES));
-            if (segment.removedRanges() > 0) {
-                parts.add(new Part(
-                        name.in(directory, Segment.REMOVED_SUFFIX), segment.removedRanges() * RemovedOffsets.BYTES));
-            }
+        parts.add(new Part(name.in(directory, Segment.DATA_SUFFIX), segment.appliedBytes()));
+        parts.add(new Part(name.in(directory, Segment.INDEX_SUFFIX), segment.indexEntries() * BatchEntry.BYTES));
+        if (segment.removedRanges() > 0) {
+            parts.add(new Part(name.in(directory, Segment.REMOVED_SUFFIX), segment.removedRanges() * RemovedOffsets.BYTES));
         }
         return parts;
     }
