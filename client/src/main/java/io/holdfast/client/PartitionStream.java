@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -37,7 +39,12 @@ final class PartitionStream {
     private final Sink sink;
     private final long untilOffset;
     private final ReadAhead ahead;
-    private Position next;
+    /** Addresses of the replicas that are damaged at the next record. */
+    private final Set<String> damaged = new HashSet<>();
+
+    private final LastingDamage lasting = new LastingDamage();
+
+ private Position next;
     private long position = -1;
     private int attempts;
     private long heardNanos = System.nanoTime();
@@ -138,11 +145,19 @@ final class PartitionStream {
         if (settings.node() != null) {
             return settings.node();
         }
-        if (settings.mode() == ReadMode.leader()) {
+        if (settings.mode() == ReadMode.leader() && damaged.isEmpty()) {
             return routes.target(partition.topic(), partition(), attempts);
         }
-        List<String> replicas = routes.replicas(partition.topic(), partition());
+        List<String> replicas = intactReplicas();
         return replicas.isEmpty() ? null : replicas.get(Math.floorMod(partition() + 1 + attempts, replicas.size()));
+    }
+
+    /** Without those that are damaged at the next record, unless no other is left. */
+    private List<String> intactReplicas() {
+        List<String> all = routes.replicas(partition.topic(), partition());
+        return damaged.containsAll(all)
+                ? all
+                : all.stream().filter(replica -> !damaged.contains(replica)).toList();
     }
 
     private static ReadStreamRequest credit(long bytes, int records) {
@@ -188,7 +203,10 @@ final class PartitionStream {
             end(from, HoldfastException.notApplied(ErrorReason.INVALID_BATCH, "a batch is damaged: " + e.getMessage()));
             return;
         }
-        position = response.getNextOffset();
+        if (!batches.isEmpty()) {
+ damaged.clear();
+ }
+ position = response.getNextOffset();
         next = Position.offset(position);
         ahead.add(batches, response.getSerializedSize(), position - first, position)
                 .forEach(sink::offer);
@@ -207,6 +225,10 @@ final class PartitionStream {
             end(from, failure);
             return;
         }
+        if (failure.reason() == ErrorReason.DATA_DAMAGED && isDamagedForGood(address, failure)) {
+            end(from, failure);
+            return;
+        }
         HoldfastException unreachable = unreachable(address);
         if (unreachable != null) {
             end(from, unreachable);
@@ -215,6 +237,19 @@ final class PartitionStream {
         routes.doubt(partition.topic(), partition(), address);
         routes.hint(partition.topic(), partition(), failure);
         again();
+    }
+
+    /**
+     * Records that a replica is damaged at the next record. Returns whether no replica is left to ask. A reader of one node waits
+     * for a repair instead.
+     */
+    private boolean isDamagedForGood(String address, HoldfastException failure) {
+        if (settings.node() != null) {
+            lasting.failed(failure, System.nanoTime());
+            return lasting.failure(System.nanoTime()) != null;
+        }
+        damaged.add(address);
+        return damaged.containsAll(routes.replicas(partition.topic(), partition()));
     }
 
     private @Nullable HoldfastException unreachable(String address) {

@@ -143,7 +143,7 @@ public final class QueueConsumer implements AutoCloseable {
 
     private @Nullable QueueDelivery await(long deadline) throws InterruptedException {
         while (true) {
-            HoldfastException why = failure == null ? noneAnswers() : failure;
+            HoldfastException why = failure == null ? hindrance() : failure;
             long left = why == null ? deadline - System.nanoTime() : 0;
             QueueDelivery next = buffer.poll(Math.min(left, LOOK_NANOS), TimeUnit.NANOSECONDS);
             if (next == null && why != null) {
@@ -251,9 +251,11 @@ public final class QueueConsumer implements AutoCloseable {
         }
     }
 
+    /** Why no records arrive, while the stream continues to try: no node answers, or the next records are damaged. */
     @Nullable
-    HoldfastException noneAnswers() {
-        return routes.noneAnswers(begunNanos);
+    HoldfastException hindrance() {
+        HoldfastException damage = stream.lastingDamage();
+ return damage != null ? damage : routes.noneAnswers(begunNanos);
     }
 
     boolean isClosed() {

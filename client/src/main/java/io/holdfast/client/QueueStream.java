@@ -63,7 +63,9 @@ final class QueueStream {
     /** Id of the group that the first node found; 0 before. The name may belong to another group later. */
     private long groupId;
 
-    private long heardNanos;
+    private final LastingDamage damage = new LastingDamage();
+
+ private long heardNanos;
     private boolean closed;
 
     /** Called on gRPC's threads, one at a time. */
@@ -287,7 +289,8 @@ final class QueueStream {
             out = null;
             isOpen = false;
             isEnding = false;
-            node++;
+            damage.failed(failure, System.nanoTime());
+ node++;
             if (passing) {
                 timer.schedule(this::connect, RECONNECT_MS, TimeUnit.MILLISECONDS);
             }
@@ -296,6 +299,11 @@ final class QueueStream {
             listener.failed(failure);
             fail(failure);
         }
+    }
+
+    /** The damage that has broken each stream for some time; null if there is none. The streams continue to try. */
+    synchronized @Nullable HoldfastException lastingDamage() {
+        return damage.failure(System.nanoTime());
     }
 
     /** Replaces a node that no longer sends messages. */

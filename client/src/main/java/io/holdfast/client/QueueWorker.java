@@ -118,7 +118,7 @@ public final class QueueWorker implements AutoCloseable {
             return consumer.poll(POLL);
         } catch (HoldfastException e) {
             if (e.isRetryable()) {
-                return null; // no node has answered yet: see failure()
+                return null; // no node has answered yet, or records are damaged: see failure()
             }
             throw e;
         }
@@ -153,11 +153,11 @@ public final class QueueWorker implements AutoCloseable {
 
     /**
      * Why the worker has stopped by itself, for example because the group was deleted. Also reports that no node has answered for some
-     * seconds, in which case the worker keeps trying. Otherwise null.
+     * seconds, or that the next records are damaged, in which cases the worker keeps trying. Otherwise null.
      */
     public @Nullable HoldfastException failure() {
         HoldfastException stopped = failure;
-        return stopped == null ? consumer.noneAnswers() : stopped;
+        return stopped == null ? consumer.hindrance() : stopped;
     }
 
     /**

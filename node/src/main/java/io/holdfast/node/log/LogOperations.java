@@ -44,10 +44,12 @@ public final class LogOperations {
     private final BatchPublisher publisher;
     private final RecordPublisher records;
     private final Reads reads;
+ private final IntactReplicas intact;
     private final ProducerIds producerIds;
 
     LogOperations(NodeContext node, AppendValidator appends, Reads reads) {
         this.node = node;
+ this.intact = new IntactReplicas(node);
         this.publisher = new BatchPublisher(node.state(), appends);
         this.records = new RecordPublisher(node, appends, publisher);
         this.reads = reads;
@@ -119,11 +121,12 @@ public final class LogOperations {
 
     private CompletableFuture<ReadResponse> read(RequestContext context, ReadRequest request) {
         GroupId group = node.state().group(request.getPartition());
-        return onReplica(
+        CompletableFuture<ReadResponse> read = onReplica(
                 context,
                 group,
                 () -> reads.read(group, request, context.deadlineNanos()),
                 leader -> LogServiceGrpc.newFutureStub(leader).read(request));
+        return intact.orElsewhere(read, context, group, request);
     }
 
     private CompletableFuture<LookupOffsetsResponse> lookupOffsets(

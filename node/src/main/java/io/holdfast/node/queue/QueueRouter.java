@@ -1,5 +1,7 @@
 package io.holdfast.node.queue;
 
+import io.holdfast.v1.ErrorReason;
+import java.util.Optional;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Context;
 import io.holdfast.consensus.Refusal;
@@ -186,8 +188,14 @@ final class QueueRouter {
         private void nothing(Map<Integer, List<Integer>> byLeader, List<PartitionFailure> failures, int answered) {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             ItemError lasting = lasting(failures);
+            Optional<ItemError> damage = failures.stream()
+                    .map(PartitionFailure::getError)
+                    .filter(error -> error.getReason() == ErrorReason.ERROR_REASON_DATA_DAMAGED)
+                    .findFirst();
             if (lasting != null) {
                 result.completeExceptionally(refusal(lasting));
+            } else if (leftMs <= PAUSE_MS && damage.isPresent()) { // an empty answer would say that no record is ready
+                result.completeExceptionally(refusal(damage.get()));
             } else if (leftMs <= PAUSE_MS && answered == 0 && !failures.isEmpty()) {
                 result.completeExceptionally(refusal(failures.get(0).getError()));
             } else if (leftMs <= 0) {
