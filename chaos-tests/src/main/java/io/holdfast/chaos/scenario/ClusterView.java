@@ -121,6 +121,15 @@ final class ClusterView {
         return routes;
     }
 
+    void scrub(int node) {
+        String address = environment.address(node);
+        await("node " + node + " to begin a scrub", ASK_PATIENCE, () -> {
+            client.cluster().startScrub(address);
+            return true;
+        });
+        await("the scrub of node " + node, MOVE_PATIENCE, () -> !client.cluster().scrubStatus(address).running());
+    }
+
     /** What a node says of its replicas that it cannot use. */
     List<String> damage(int node) {
         List<String> damage = new ArrayList<>();

@@ -66,12 +66,33 @@ public enum Damage {
         /** Term and vote. */
         VOTES(".*/current/raft-meta"),
         /** The tables that hold checkpoints and metadata. */
-        STATE_TABLES(".*/state/[^/]*\\.(sst|log)");
+        STATE_TABLES(".*/state/[^/]*\\.(sst|log)"),
+        /** Which files the state tables consist of. */
+        MANIFEST(".*/state/(MANIFEST-[^/]*|CURRENT)"),
+        /** Which records compaction has removed. */
+        REMOVED_OFFSETS(".*/partitions/.*\\.removed"),
+        /** The members of a Raft group. */
+        MEMBERS(".*/current/raft-meta\\.conf"),
+        /** How far a log is flushed. */
+        MARKS(".*/flushed"),
+        /** Also files of kinds that are not listed here. */
+        ANY_FILES(".*");
 
         private final String pattern;
 
         Kind(String pattern) {
             this.pattern = pattern;
+        }
+
+        /** Those that are long enough to be damaged, without what the node has set aside or unpacks at each start. */
+        List<Path> files(Path data) throws IOException {
+            try (Stream<Path> all = Files.walk(data)) {
+                return all.filter(file -> file.toString().matches(pattern))
+                        .filter(file -> !file.startsWith(data.resolve("damaged")) && !file.startsWith(data.resolve("native")))
+                        .filter(file -> file.toFile().isFile() && file.toFile().length() > 8)
+                        .sorted()
+                        .toList();
+            }
         }
 
         String words() {
@@ -94,14 +115,7 @@ public enum Damage {
      * @throws IOException also if there is none
      */
     List<Path> apply(Path data, Kind kind, Random random) throws IOException {
-        List<Path> candidates;
-        try (Stream<Path> all = Files.walk(data)) {
-            candidates = new ArrayList<>(all.filter(file -> file.toString().matches(kind.pattern)
-                            && !file.toString().contains("/damaged/"))
-                    .filter(file -> file.toFile().isFile() && file.toFile().length() > 8)
-                    .sorted()
-                    .toList());
-        }
+        List<Path> candidates = new ArrayList<>(kind.files(data));
         if (candidates.isEmpty()) {
             throw new IOException("no " + kind.words() + " in " + data);
         }

@@ -258,7 +258,12 @@ public final class Run {
      * not flushed.
      */
     public void checkUndamaged() {
-        for (int node : nodes()) {
+        checkUndamaged(nodes());
+    }
+
+    /** Fails if one of these nodes reports a damaged replica. */
+    public void checkUndamaged(List<Integer> intact) {
+        for (int node : intact) {
             List<String> damaged = cluster.damage(node);
             if (!damaged.isEmpty()) {
                 throw new IllegalStateException(
@@ -320,6 +325,25 @@ public final class Run {
         if (toldToFail.remove(node)) {
             start(node);
         }
+    }
+
+    /** Whether a node that is down has files of a kind. */
+    public boolean hasFiles(int node, Damage.Kind kind) throws IOException {
+        return !kind.files(environment.dataDirectory(node)).isEmpty();
+    }
+
+    public boolean isRunning(int node) {
+        return environment.isRunning(node);
+    }
+
+    /** Has a node compare all its data with the checksums, and waits until it has. */
+    public void scrub(int node) {
+        cluster.scrub(node);
+    }
+
+    /** Waits until a node reports no damaged replica. */
+    public void awaitRepaired(int node) {
+        ClusterView.await("the repair of node " + node, READY_PATIENCE, () -> cluster.damage(node).isEmpty());
     }
 
     /** Damages files of a node that is down. */

@@ -159,6 +159,12 @@ public final class Scenarios {
                     run -> DiskScripts.damage(run, Damage.MISDIRECT),
                     FILES),
             Scenario.of(
+                    "damage-then-move",
+                    "files of any kind are damaged on one node, and the intact nodes are replaced; the damage must not spread",
+                    DamageScripts::damageThenMoves,
+                    PROCESSES,
+                    FILES),
+            Scenario.of(
                     "wipe", "a node loses all its data, repeatedly; one node at a time", ReplicaScripts::wipes, FILES),
             Scenario.of(
                             "trimmed",
