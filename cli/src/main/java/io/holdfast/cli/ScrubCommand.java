@@ -60,7 +60,7 @@ final class ScrubCommand implements Callable<Integer> {
                         found.finished() != null ? found.finished().truncatedTo(ChronoUnit.SECONDS) : "-",
                         found.damaged().size());
                 for (ScrubStatus.Damage replica : found.damaged()) {
-                    damaged.row(id, replica.partition(), replica.reason());
+                    damaged.row(id, replica.partition().topicId() == 0 ? "-" : replica.partition(), replica.reason());
                     well = false;
                 }
             }

@@ -1,7 +1,5 @@
 package io.holdfast.client;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -15,7 +13,9 @@ import io.holdfast.v1.ReadFormat;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamRequest;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ final class PartitionStream {
 
     private final LastingDamage lasting = new LastingDamage();
 
- private Position next;
+    private Position next;
     private long position = -1;
     private int attempts;
     private long heardNanos = System.nanoTime();
@@ -204,9 +204,9 @@ final class PartitionStream {
             return;
         }
         if (!batches.isEmpty()) {
- damaged.clear();
- }
- position = response.getNextOffset();
+            damaged.clear();
+        }
+        position = response.getNextOffset();
         next = Position.offset(position);
         ahead.add(batches, response.getSerializedSize(), position - first, position)
                 .forEach(sink::offer);

@@ -255,7 +255,7 @@ public final class QueueConsumer implements AutoCloseable {
     @Nullable
     HoldfastException hindrance() {
         HoldfastException damage = stream.lastingDamage();
- return damage != null ? damage : routes.noneAnswers(begunNanos);
+        return damage != null ? damage : routes.noneAnswers(begunNanos);
     }
 
     boolean isClosed() {

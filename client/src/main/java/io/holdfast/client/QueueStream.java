@@ -65,7 +65,7 @@ final class QueueStream {
 
     private final LastingDamage damage = new LastingDamage();
 
- private long heardNanos;
+    private long heardNanos;
     private boolean closed;
 
     /** Called on gRPC's threads, one at a time. */
@@ -290,7 +290,7 @@ final class QueueStream {
             isOpen = false;
             isEnding = false;
             damage.failed(failure, System.nanoTime());
- node++;
+            node++;
             if (passing) {
                 timer.schedule(this::connect, RECONNECT_MS, TimeUnit.MILLISECONDS);
             }

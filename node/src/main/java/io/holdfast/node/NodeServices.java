@@ -58,7 +58,7 @@ final class NodeServices {
         base.figures.register(backlogs);
         ConsumerGroupServices consumerGroups = steps.started("consumer groups", new ConsumerGroupServices(node));
         steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
-        steps.started("scrub", new ScrubServices(node, base.identity));
+        steps.started("scrub", new ScrubServices(node, base.identity, base.tables));
         steps.started("compaction", new Compactor(state, config, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
         if (config.kafkaPort() > 0) {

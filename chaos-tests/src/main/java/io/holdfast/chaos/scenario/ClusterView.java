@@ -127,7 +127,10 @@ final class ClusterView {
             client.cluster().startScrub(address);
             return true;
         });
-        await("the scrub of node " + node, MOVE_PATIENCE, () -> !client.cluster().scrubStatus(address).running());
+        await(
+                "the scrub of node " + node,
+                MOVE_PATIENCE,
+                () -> !client.cluster().scrubStatus(address).running());
     }
 
     /** What a node says of its replicas that it cannot use. */

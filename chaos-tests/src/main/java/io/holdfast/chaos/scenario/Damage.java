@@ -88,7 +88,8 @@ public enum Damage {
         List<Path> files(Path data) throws IOException {
             try (Stream<Path> all = Files.walk(data)) {
                 return all.filter(file -> file.toString().matches(pattern))
-                        .filter(file -> !file.startsWith(data.resolve("damaged")) && !file.startsWith(data.resolve("native")))
+                        .filter(file ->
+                                !file.startsWith(data.resolve("damaged")) && !file.startsWith(data.resolve("native")))
                         .filter(file -> file.toFile().isFile() && file.toFile().length() > 8)
                         .sorted()
                         .toList();

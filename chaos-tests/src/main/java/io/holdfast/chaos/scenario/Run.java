@@ -343,7 +343,10 @@ public final class Run {
 
     /** Waits until a node reports no damaged replica. */
     public void awaitRepaired(int node) {
-        ClusterView.await("the repair of node " + node, READY_PATIENCE, () -> cluster.damage(node).isEmpty());
+        ClusterView.await(
+                "the repair of node " + node,
+                READY_PATIENCE,
+                () -> cluster.damage(node).isEmpty());
     }
 
     /** Damages files of a node that is down. */

@@ -3,6 +3,7 @@ package io.holdfast.cli.doctor;
 import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.NodeDescription;
@@ -51,6 +52,7 @@ final class ClusterExamination {
         states(statuses);
         views.forEach((node, view) -> disk(node, view.answered()));
         replicas();
+        statuses.stream().filter(node -> views.containsKey(node.id())).forEach(this::stateTables);
         copies();
         List<Topic> topics = client.topics().list();
         topics(topics);
@@ -150,10 +152,32 @@ final class ClusterExamination {
         }
     }
 
+    /** What the last scrub of a node has found outside of its partitions. No copy repairs that. */
+    private void stateTables(NodeDescription node) {
+        try {
+            client.cluster().scrubStatus(node.address()).damaged().stream()
+                    .filter(found -> found.partition().topicId() == 0)
+                    .forEach(found -> findings.problem(
+                            "node " + node.id() + " has damaged data: " + found.reason(),
+                            "holdfast node replace " + node.id() + " NEW; check the disk of this node"));
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                findings.warning(
+                        "node " + node.id() + " does not say what its last scrub found: " + e.getMessage(),
+                        "run holdfast scrub");
+            }
+        }
+    }
+
     private void replicas() {
         List<String> damaged = new ArrayList<>();
+        Map<TopicPartition, Boolean> hasIntact = new LinkedHashMap<>();
         views.forEach((node, view) -> {
             for (ReplicaDescription replica : view.replicas()) {
+
+                if (replica.role() != ReplicaRole.JOINING) {
+                    hasIntact.merge(replica.partition(), replica.role() != ReplicaRole.DAMAGED, Boolean::logicalOr);
+                }
                 if (replica.role() == ReplicaRole.DAMAGED) {
                     damaged.add(replica.partition() + " on node " + node + " (" + replica.damage() + ")");
                 }
@@ -164,6 +188,17 @@ final class ClusterExamination {
                     damaged.size() + " replicas are damaged: " + names(damaged),
                     "other replicas serve, and the cluster replaces damaged ones if it can; check the disks of these"
                             + " nodes");
+        }
+        List<String> beyondRepair = hasIntact.entrySet().stream()
+                .filter(partition -> !partition.getValue())
+                .map(partition -> partition.getKey().toString())
+                .toList();
+        if (!beyondRepair.isEmpty()) {
+            findings.problem(
+                    beyondRepair.size() + " partitions have no intact replica on a node that answers: "
+                            + names(beyondRepair),
+                    "start the nodes that are down; otherwise restore a backup, or trim the damaged records and restart the nodes."
+                            + " Until then these partitions cannot move");
         }
     }
 

@@ -1,8 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import io.holdfast.storage.log.LogIdentity;
-import io.holdfast.storage.log.DamagedLogException;
-import io.holdfast.storage.log.CheckpointFiles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.raft.GroupId;
@@ -11,6 +8,9 @@ import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.FileChunk;
 import io.holdfast.internal.v1.PartitionCheckpoint;
+import io.holdfast.storage.log.CheckpointFiles;
+import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.SegmentFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -108,7 +108,7 @@ final class CheckpointCopy implements Closeable {
                 StandardOpenOption.WRITE);
         if (first.getPosition() == 0) {
             opened.truncate(0);
- verified.remove(first.getFile());
+            verified.remove(first.getFile());
         }
         return opened.position(opened.size());
     }

@@ -1,9 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import org.jspecify.annotations.Nullable;
-import io.holdfast.storage.log.DamagedLogException;
-import io.holdfast.storage.log.CheckpointFiles.OpenSegment;
-import io.holdfast.storage.log.CheckpointFiles.OpenFile;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.internal.v1.CheckpointEnd;
 import io.holdfast.internal.v1.CheckpointStart;
@@ -13,17 +9,13 @@ import io.holdfast.internal.v1.FileChunk;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.StoredRow;
 import io.holdfast.internal.v1.StoredRows;
-import io.holdfast.storage.log.PartitionLog;
-import io.holdfast.storage.log.SegmentFiles;
-import io.holdfast.storage.state.StateTables;
+import io.holdfast.storage.log.CheckpointFiles.OpenFile;
+import io.holdfast.storage.log.CheckpointFiles.OpenSegment;
+import io.holdfast.storage.log.DamagedLogException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends checkpoints to other replicas. The files and rows that a checkpoint names never change, so the leader continues to write while it

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import io.holdfast.storage.log.DamagedLogException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -19,6 +18,7 @@ import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.ExpectedFrames;
 import io.holdfast.storage.log.FrameId;

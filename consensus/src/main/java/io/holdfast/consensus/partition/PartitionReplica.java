@@ -1,6 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import io.holdfast.storage.log.DamagedLogException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.holdfast.consensus.Refusal;
@@ -20,6 +19,7 @@ import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.internal.v1.ComponentCommand;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
+import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

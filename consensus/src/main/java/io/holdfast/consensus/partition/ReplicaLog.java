@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 public final class ReplicaLog implements ReadableLog {
     private static final int PIECE_BYTES = 1 << 20;
 
- private final PartitionReplica replica;
+    private final PartitionReplica replica;
     private final Consumer<String> onDamage;
     private volatile long bytesWrittenBefore;
     private volatile long flushesBefore;
@@ -77,7 +77,8 @@ public final class ReplicaLog implements ReadableLog {
      * @throws IOException if something is damaged, or the replica is being opened or closed
      */
     public void verify(boolean withBatches) throws IOException {
-        try (StoredCheckpoint stored = replica.lifecycle().<StoredCheckpoint, RuntimeException>ask(PartitionMachine::stored, HibernatedLog::stored)) {
+        try (StoredCheckpoint stored = replica.lifecycle()
+                .<StoredCheckpoint, RuntimeException>ask(PartitionMachine::stored, HibernatedLog::stored)) {
             stored.verify(withBatches);
             long end = withBatches ? replica.highWatermark() : 0;
             long offset = stored.checkpoint().getNextOffset();
@@ -182,7 +183,7 @@ public final class ReplicaLog implements ReadableLog {
     /** Translates a read failure into a refusal. Reports damage to the host. */
     Refusal damaged(IOException e) {
         if (e instanceof DamagedLogException damage) {
- reported(damage);
+            reported(damage);
             return Refusal.of(
                     ErrorReason.ERROR_REASON_DATA_DAMAGED,
                     "read from another replica: this one is damaged at that offset: " + e.getMessage());

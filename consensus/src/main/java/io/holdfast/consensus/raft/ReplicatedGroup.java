@@ -68,6 +68,11 @@ public interface ReplicatedGroup {
     /** Transfers the leadership to another member. Leader only. */
     CompletableFuture<Void> transferLeadership(Peer to, Duration timeout);
 
+    /** Like {@link #transferLeadership}, but also ends a change of members. Any member may then become the leader. */
+    default CompletableFuture<Void> resign(Peer to, Duration timeout) {
+        return transferLeadership(to, timeout);
+    }
+
     // ---- the log
 
     /** Index of the last entry that this replica has applied; -1 if there is none. */

@@ -1,16 +1,10 @@
 package io.holdfast.consensus.partition;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.holdfast.storage.log.OffsetRange;
-import io.holdfast.storage.log.DamagedLogException;
-import com.google.protobuf.ByteString;
-import java.util.function.UnaryOperator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.PartitionCheckpoint;
@@ -19,11 +13,13 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.storage.log.AcceptedBatch;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.ExpectedFrames;
 import io.holdfast.storage.log.FrameId;
 import io.holdfast.storage.log.LogCheckpoint;
 import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.LogSettings;
+import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.log.PartitionLog;
 import io.holdfast.storage.state.StateTables;
 import io.holdfast.storage.state.StateTables.Update;
@@ -34,10 +30,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CheckpointCopyTest {
     private static final LogIdentity IDENTITY = new LogIdentity(5, 0);
@@ -53,7 +53,7 @@ class CheckpointCopyTest {
     private PartitionLog log;
     private CheckpointCopy copy;
     private long index;
- private UnaryOperator<FetchCheckpointResponse> onTheWay = UnaryOperator.identity();
+    private UnaryOperator<FetchCheckpointResponse> onTheWay = UnaryOperator.identity();
     /** Of batches, in the last transfer. */
     private long copiedBytes;
 
@@ -95,7 +95,8 @@ class CheckpointCopyTest {
         PartitionCheckpoint checkpoint = sender.checkpoint();
         assertThat(checkpoint).isNotNull();
         copiedBytes = 0;
-        try (CheckpointTransfers.Outgoing outgoing = transfers.open(copy.begin(0), new StoredCheckpoint(checkpoint, log.directory(), IDENTITY, sender))) {
+        try (CheckpointTransfers.Outgoing outgoing =
+                transfers.open(copy.begin(0), new StoredCheckpoint(checkpoint, log.directory(), IDENTITY, sender))) {
             outgoing.send(part -> {
                 during.accept(part);
                 if (part.getChunk().getFile().endsWith(".batches")) {
@@ -188,7 +189,16 @@ class CheckpointCopyTest {
 
     /** The first batch begins at 72. Its length, format and checksum are at 80, 88 and 89, outside of what the checksum covers. */
     @ParameterizedTest
-    @CsvSource({"batches, 10", "batches, 83", "batches, 88", "batches, 90", "batches, 5000", "index, 3", "index, 200", "removed, 5"})
+    @CsvSource({
+        "batches, 10",
+        "batches, 83",
+        "batches, 88",
+        "batches, 90",
+        "batches, 5000",
+        "index, 3",
+        "index, 200",
+        "removed, 5"
+    })
     void shouldNotSendDamage(String suffix, int position) throws Exception {
         write(25);
         log.remove(List.of(new OffsetRange(2, 3)));

@@ -13,7 +13,6 @@ import io.holdfast.v1.TopicPartition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntPredicate;
 
 /** Computes what would move if the state of a node changed. */
@@ -23,7 +22,7 @@ final class NodePlans {
     /** All moves until no further change is needed, and the replicas that could not leave the node although they should. */
     static SetNodeStateResponse plan(MetadataImage now, int node, NodeState wanted, IntPredicate isDown) {
         MetadataImage image = now.withNodeState(node, wanted);
-        List<PlannedPartition> partitions = ClusterPlans.partitions(image, group -> Set.of());
+        List<PlannedPartition> partitions = ClusterPlans.partitions(image);
         Map<TopicPartition, List<Integer>> after = new LinkedHashMap<>();
         for (PlannedPartition partition : partitions) {
             after.put(name(image, partition.topicId(), partition.partition()), partition.nodes());

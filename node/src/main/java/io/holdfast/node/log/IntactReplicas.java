@@ -35,7 +35,11 @@ final class IntactReplicas {
             CompletableFuture<ReadResponse> answer = CompletableFuture.failedFuture(failure);
             for (int other : others(group)) {
                 answer = answer.exceptionallyCompose(before -> node.forwarder()
-                        .runOn(context, other, () -> read, to -> LogServiceGrpc.newFutureStub(to).read(current)));
+                        .runOn(
+                                context,
+                                other,
+                                () -> read,
+                                to -> LogServiceGrpc.newFutureStub(to).read(current)));
             }
             return answer.exceptionallyCompose(last -> CompletableFuture.failedFuture(FutureFailures.of(failure)));
         });

@@ -44,12 +44,12 @@ public final class LogOperations {
     private final BatchPublisher publisher;
     private final RecordPublisher records;
     private final Reads reads;
- private final IntactReplicas intact;
+    private final IntactReplicas intact;
     private final ProducerIds producerIds;
 
     LogOperations(NodeContext node, AppendValidator appends, Reads reads) {
         this.node = node;
- this.intact = new IntactReplicas(node);
+        this.intact = new IntactReplicas(node);
         this.publisher = new BatchPublisher(node.state(), appends);
         this.records = new RecordPublisher(node, appends, publisher);
         this.reads = reads;

@@ -69,7 +69,8 @@ public final class Reads {
             state.checkNotDeleted(group);
             int leader = state.leader(group);
             boolean elsewhere = leader != 0 && leader != state.nodeId();
-            if (replica != null && !elsewhere) {
+            if (replica != null
+                    && (!elsewhere || state.damaged().stoppedNodes(group).contains(leader))) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_DATA_DAMAGED,
                         "read from another replica: this one is damaged: " + replica.damage());

@@ -44,7 +44,10 @@ public final class ClusterState {
     public ClusterState(String clusterId, int nodeId) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
-        this.damaged = new DamagedReplicas(nodeId);
+        this.damaged = new DamagedReplicas(nodeId, group -> {
+            PartitionReplica replica = replicas.get(group);
+            return replica == null || replica.damage() != null;
+        });
     }
 
     public String clusterId() {

@@ -6,14 +6,19 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** The damaged replicas of this node, and those that other nodes have reported. In memory only. Any thread. */
 public final class DamagedReplicas {
     private final int nodeId;
     private final Map<GroupId, String> here = new ConcurrentHashMap<>();
     private final Map<Integer, Set<GroupId>> elsewhere = new ConcurrentHashMap<>();
+    private final Map<Integer, Set<GroupId>> stoppedElsewhere = new ConcurrentHashMap<>();
+    private final Predicate<GroupId> hasStopped;
 
-    DamagedReplicas(int nodeId) {
+    /** @param hasStopped whether the replica on this node no longer takes part in its group */
+    DamagedReplicas(int nodeId, Predicate<GroupId> hasStopped) {
+        this.hasStopped = hasStopped;
         this.nodeId = nodeId;
     }
 
@@ -32,9 +37,19 @@ public final class DamagedReplicas {
         here.remove(group);
     }
 
+    /** Whether this node's replica is damaged, and no longer takes part in its group. Damage that only readers meet does not stop it. */
+    public boolean isStoppedHere(GroupId group) {
+        return here.containsKey(group) && hasStopped.test(group);
+    }
+
     /** Records all groups of which another node has a damaged replica. */
     public void reported(int node, Set<GroupId> groups) {
         elsewhere.put(node, groups);
+    }
+
+    /** Records those of them whose replica has stopped. */
+    public void reportedStopped(int node, Set<GroupId> groups) {
+        stoppedElsewhere.put(node, groups);
     }
 
     /** Whether no node has a damaged replica, as far as is known. */
@@ -44,13 +59,22 @@ public final class DamagedReplicas {
 
     /** Nodes with a damaged replica of a group. */
     public Set<Integer> nodes(GroupId group) {
+        return nodes(group, elsewhere, here.containsKey(group));
+    }
+
+    /** Nodes with a damaged replica of a group that has stopped. */
+    public Set<Integer> stoppedNodes(GroupId group) {
+        return nodes(group, stoppedElsewhere, isStoppedHere(group));
+    }
+
+    private Set<Integer> nodes(GroupId group, Map<Integer, Set<GroupId>> reports, boolean isHere) {
         Set<Integer> nodes = new HashSet<>();
-        elsewhere.forEach((node, groups) -> {
+        reports.forEach((node, groups) -> {
             if (groups.contains(group)) {
                 nodes.add(node);
             }
         });
-        if (here.containsKey(group)) {
+        if (isHere) {
             nodes.add(nodeId);
         }
         return nodes;

@@ -51,12 +51,19 @@ public final class ClusterPlans {
         };
     }
 
+    /** All partitions, in a stable order, as if no replica were damaged. */
+    public static List<PlannedPartition> partitions(MetadataImage image) {
+        return partitions(image, group -> Set.of(), group -> Set.of());
+    }
+
     /**
      * All partitions, in a stable order.
      *
      * @param damagedOn nodes whose replica of a partition is damaged
+     * @param stoppedOn those of them whose replica has stopped
      */
-    public static List<PlannedPartition> partitions(MetadataImage image, Function<GroupId, Set<Integer>> damagedOn) {
+    static List<PlannedPartition> partitions(
+            MetadataImage image, Function<GroupId, Set<Integer>> damagedOn, Function<GroupId, Set<Integer>> stoppedOn) {
         List<PlannedPartition> partitions = new ArrayList<>();
         for (TopicRow topic : image.topics().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
@@ -67,7 +74,8 @@ public final class ClusterPlans {
                         assignment.getReplicaNodesList(),
                         replicas(image, topic, assignment),
                         assignment.getUnconfirmedChange() != 0,
-                        damagedOn.apply(MetadataImage.group(topic, p))));
+                        damagedOn.apply(MetadataImage.group(topic, p)),
+                        stoppedOn.apply(MetadataImage.group(topic, p))));
             }
         }
         return partitions;

@@ -157,7 +157,7 @@ public final class Controller {
                 .count();
         List<PlannedChange> changes = Planner.next(
                 ClusterPlans.nodes(image, downSince::containsKey, this::gaveUp),
-                ClusterPlans.partitions(image, this::damagedForLong),
+                ClusterPlans.partitions(image, this::damagedForLong, state.damaged()::stoppedNodes),
                 takers * MOVING_PER_NODE);
         if (changes.isEmpty()) {
             settled = now;

@@ -6,6 +6,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.metadata.DamagedReplicas;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Transfers leaderships to the preferred leader, the first replica of each partition, so that the load is distributed. Few transfers at a
- * time, only to a member that is available and caught up, and only after the leader has been stable for some seconds.
+ * time, only to a member that is available, intact and caught up, and only after the leader has been stable for some seconds.
  */
 final class LeaderSpread {
     private static final long QUIET_NANOS = 3_000_000_000L;
@@ -32,7 +33,7 @@ final class LeaderSpread {
     }
 
     /** Takes the next step if there is one. One thread. */
-    void spread(MetadataImage image, Map<GroupId, PartitionReplica> replicas) {
+    void spread(MetadataImage image, Map<GroupId, PartitionReplica> replicas, DamagedReplicas damaged) {
         if (transferring.get() > 0) {
             return;
         }
@@ -53,7 +54,9 @@ final class LeaderSpread {
                 continue;
             }
             int preferred = topic.getAssignments(leading.getKey().partition()).getReplicaNodes(0);
-            if (preferred != self && replica.group().isCaughtUp(preferred)) {
+            if (preferred != self
+                    && replica.group().isCaughtUp(preferred)
+                    && !damaged.nodes(leading.getKey()).contains(preferred)) {
                 transfer(replica.group(), preferred);
                 if (++begun == transfersMax) {
                     return;

@@ -1,6 +1,7 @@
 package io.holdfast.node.placement;
 
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.MemberStep;
 import io.holdfast.consensus.raft.Peer;
@@ -8,8 +9,11 @@ import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.ConfirmReplicasCommand;
 import io.holdfast.internal.v1.ConfirmedReplicas;
 import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.node.metadata.DamagedReplicas;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.replica.WantedGroup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,9 +33,12 @@ import org.slf4j.LoggerFactory;
  * thread.
  *
  * <p>After a change is confirmed, nodes that are no longer assigned delete their replicas. No member may then be added because of outdated
- * metadata. Two rules ensure this (docs/decisions/0014). First, a leader takes no step before it has read the current metadata in its term.
+ * metadata. Two rules ensure this (docs/design/cluster.md). First, a leader takes no step before it has read the current metadata in its term.
  * Second, it confirms a change only after a majority of the group has confirmed its leadership, and it must know of the change before it
  * asks for that.
+ *
+ * <p>An intact replica never leaves in favour of damaged ones. A damaged leader resigns, so that copies come from an intact replica. A
+ * member leaves only together with, or after, a new one whose copy was verified, or after the leader has verified its own replica.
  */
 final class MemberChanges {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
@@ -42,6 +50,13 @@ final class MemberChanges {
 
     private final Peer self;
     private final MetadataClient metadata;
+    private final DamagedReplicas damaged;
+    private final Executor verifiers;
+    private final Set<GroupId> resigning = ConcurrentHashMap.newKeySet();
+
+    /** Groups in which the change in progress has verified the data of a member that stays. */
+    private final Set<GroupId> verified = ConcurrentHashMap.newKeySet();
+
     private final Set<GroupId> changing = ConcurrentHashMap.newKeySet();
     /** The metadata version that was read for a group, and the term of its leader at that time. */
     private final Map<GroupId, Fresh> fresh = new ConcurrentHashMap<>();
@@ -54,7 +69,10 @@ final class MemberChanges {
 
     private record Fresh(long term, long version) {}
 
-    MemberChanges(Peer self, MetadataClient metadata) {
+    /** @param verifiers threads that may be busy for long, because they read whole replicas */
+    MemberChanges(Peer self, MetadataClient metadata, DamagedReplicas damaged, Executor verifiers) {
+        this.damaged = damaged;
+        this.verifiers = verifiers;
         this.self = self;
         this.metadata = metadata;
     }
@@ -63,10 +81,14 @@ final class MemberChanges {
      * Takes the next step for a partition's group, if this node leads it and a step is needed.
      *
      * @param image the metadata from which {@code wanted} was derived
-     * @param nudge writes an entry that changes nothing. Without it, Ratis may not notice in an idle group that a new member has caught up
      */
-    void keep(ReplicatedGroup group, MetadataImage image, WantedGroup wanted, Runnable nudge) {
-        if (!isToBeKept(group, wanted.members(), nudge)) {
+    void keep(PartitionReplica replica, MetadataImage image, WantedGroup wanted) {
+        ReplicatedGroup group = replica.group();
+        if (!group.isLeader() || wanted.isReached(group.members())) {
+            verified.remove(group.group());
+        }
+        if (resignIfDamaged(group, wanted.members())
+                || !isToBeKept(group, wanted.members(), replica.commands()::nudge)) {
             return;
         }
         if (!wanted.isMembers(group.members())) {
@@ -74,7 +96,7 @@ final class MemberChanges {
             if (read == null || read.term != group.term()) {
                 toRead.put(group.group(), group.term());
             } else if (image.version() >= read.version) {
-                step(group, wanted.members());
+                step(replica, wanted.members());
             }
         } else if (wanted.unconfirmedChange() != 0 && checking.add(group.group())) {
             confirmIfStillLeading(group, wanted);
@@ -84,10 +106,28 @@ final class MemberChanges {
     /** Takes the next step for the metadata group, if this node leads it and a step is needed. */
     void keepMetadata(ReplicatedGroup group, List<Peer> voters, Runnable nudge) {
         if (isToBeKept(group, voters, nudge) && !Peer.names(group.members()).equals(Peer.names(voters))) {
-            step(group, voters);
+            if (!leaves(group, voters) && changing.size() < CHANGING_MAX) {
+                List<Peer> next = MemberStep.next(group.members(), voters, self);
+                carryOut(group, changeTo(group, next), () -> group.setMembers(next));
+            }
         }
     }
 
+    /** Returns whether this node leads with a damaged replica, and an intact one takes over. */
+    private boolean resignIfDamaged(ReplicatedGroup group, List<Peer> desired) {
+        if (!group.isLeader() || !damaged.here().containsKey(group.group())) {
+            return false;
+        }
+        Peer staying = heir(group, desired);
+        Peer heir = staying != null ? staying : heir(group, group.members());
+        if (heir != null && resigning.add(group.group())) {
+            LOG.info("{}: transferring leadership to {}, because this replica is damaged", group.group(), heir.name());
+            group.resign(heir, HANDOVER_PATIENCE).whenComplete((ok, failure) -> resigning.remove(group.group()));
+        }
+        return heir != null;
+    }
+
+    /** @param nudge writes an entry that changes nothing. Without it, Ratis may not notice in an idle group that a new member has caught up */
     private boolean isToBeKept(ReplicatedGroup group, List<Peer> desired, Runnable nudge) {
         if (!group.isReadyLeader() || desired.isEmpty()) {
             return false;
@@ -99,30 +139,62 @@ final class MemberChanges {
         return group.isSettled();
     }
 
-    private void step(ReplicatedGroup group, List<Peer> desired) {
+    private void step(PartitionReplica replica, List<Peer> desired) {
+        ReplicatedGroup group = replica.group();
+        if (leaves(group, desired) || changing.size() >= CHANGING_MAX) {
+            return;
+        }
         List<Peer> now = group.members();
+        List<Peer> next = MemberStep.next(now, desired, self);
+        if (!Peer.names(now).containsAll(Peer.names(next))) {
+            carryOut(
+                    group,
+                    changeTo(group, next),
+                    () -> group.setMembers(next).thenRun(() -> verified.add(group.group())));
+        } else if (next.size() == now.size() || damaged.here().containsKey(group.group())) {
+            LOG.debug("{} waits for an intact member that can lead", group.group());
+        } else if (verified.contains(group.group())) {
+            carryOut(group, changeTo(group, next), () -> group.setMembers(next));
+        } else {
+            carryOut(
+                    group,
+                    "verifying this replica before others are deleted",
+                    () -> CompletableFuture.runAsync(() -> verify(replica), verifiers));
+        }
+    }
+
+    private void verify(PartitionReplica replica) {
+        try {
+            replica.log().verify(true);
+            verified.add(replica.group().group());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String changeTo(ReplicatedGroup group, List<Peer> next) {
+        return "changing members from " + Peer.names(group.members()) + " to " + Peer.names(next);
+    }
+
+    /** Transfers the leadership if this node must leave and another member can take over. Returns whether it does. */
+    private boolean leaves(ReplicatedGroup group, List<Peer> desired) {
         Peer heir = Peer.names(desired).contains(self.name()) ? null : heir(group, desired);
         if (heir != null) {
             carryOut(
                     group,
                     "transferring leadership to " + heir.name(),
                     () -> group.transferLeadership(heir, HANDOVER_PATIENCE));
-            return;
         }
-        if (changing.size() < CHANGING_MAX) {
-            List<Peer> next = MemberStep.next(now, desired, self);
-            carryOut(
-                    group,
-                    "changing members from " + Peer.names(now) + " to " + Peer.names(next),
-                    () -> group.setMembers(next));
-        }
+        return heir != null;
     }
 
-    /** A member that stays and is caught up. */
-    private static @Nullable Peer heir(ReplicatedGroup group, List<Peer> desired) {
+    /** The first of the candidates that is another member, intact and caught up. */
+    private @Nullable Peer heir(ReplicatedGroup group, List<Peer> candidates) {
         Set<String> now = Peer.names(group.members());
-        return desired.stream()
-                .filter(peer -> now.contains(peer.name()) && group.isCaughtUp(peer.nodeId()))
+        Set<Integer> ill = damaged.nodes(group.group());
+        return candidates.stream()
+                .filter(peer ->
+                        now.contains(peer.name()) && !ill.contains(peer.nodeId()) && group.isCaughtUp(peer.nodeId()))
                 .findFirst()
                 .orElse(null);
     }
@@ -196,5 +268,6 @@ final class MemberChanges {
     /** Called when the replica was removed from this node. */
     void forget(GroupId group) {
         fresh.remove(group);
+        verified.remove(group);
     }
 }

@@ -10,14 +10,21 @@ import java.util.Set;
  * @param replicas number of replicas that it should have
  * @param moving whether an earlier change of its nodes is not complete yet
  * @param damaged nodes with a damaged replica, including one that is not deleted yet
+ * @param stopped those of the damaged nodes whose replica no longer takes part in its group
  */
 public record PlannedPartition(
-        long topicId, int partition, List<Integer> nodes, int replicas, boolean moving, Set<Integer> damaged) {
+        long topicId,
+        int partition,
+        List<Integer> nodes,
+        int replicas,
+        boolean moving,
+        Set<Integer> damaged,
+        Set<Integer> stopped) {
     PlannedPartition on(List<Integer> others) {
-        return new PlannedPartition(topicId, partition, others, replicas, moving, damaged);
+        return new PlannedPartition(topicId, partition, others, replicas, moving, damaged, stopped);
     }
 
     PlannedPartition settled() {
-        return new PlannedPartition(topicId, partition, nodes, replicas, false, Set.of());
+        return new PlannedPartition(topicId, partition, nodes, replicas, false, Set.of(), Set.of());
     }
 }

@@ -8,13 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which replicas and leaderships to move next. A pure, deterministic function. It is called again after each change, and returns
  * nothing if no change is needed.
  *
- * <p>It applies these rules in order. Replicas on leaving nodes move to other nodes. A damaged replica is deleted and then created again.
+ * <p>It applies these rules in order. Replicas on leaving nodes move to other nodes. Damaged replicas are deleted and created again, one by one.
  * Partitions with too few replicas get more, and those with too many lose one. Replicas that share a rack are distributed over racks. Nodes
  * with many replicas pass some to nodes with few, until the numbers differ by at most one. When nothing moves any more, leaders are
  * balanced. No step moves more than necessary. Nodes that accept no replicas or do not answer stay unchanged.
@@ -109,26 +110,47 @@ public final class Planner {
         }
     }
 
-    /** Replaces a damaged replica only if all others are intact, because a damaged copy is better than none. */
     private void repair() {
         for (int p = 0; p < cluster.partitions(); p++) {
             PlannedPartition partition = cluster.partition(p);
-            List<Integer> well = new ArrayList<>(partition.nodes());
-            well.removeAll(partition.damaged());
-            boolean one = well.size() == partition.nodes().size() - 1;
-            boolean may = !cluster.isChanged(p) && (cluster.mayMoveMore() || partition.moving());
-            if (!one || !may || well.isEmpty() || !well.stream().allMatch(cluster::leads)) {
-                continue;
+            List<Integer> ill = partition.nodes().stream()
+                    .filter(partition.damaged()::contains)
+                    // A stopped replica goes first, because the others need a majority without it.
+                    .sorted(Comparator.comparing(node -> !partition.stopped().contains(node)))
+                    .toList();
+            if (!ill.isEmpty() && !cluster.isChanged(p) && (cluster.mayMoveMore() || partition.moving())) {
+                cluster.change(p, repaired(partition, ill), "its replica on node " + ill.get(0) + " is damaged");
             }
-            List<Integer> after = new ArrayList<>(well);
-            Integer taker = taker(well, partition);
-            if (taker != null) {
-                after.add(taker);
-            }
-            List<Integer> ill = new ArrayList<>(partition.nodes());
-            ill.removeAll(well);
-            cluster.change(p, after, "its replica on node " + ill.get(0) + " is damaged");
         }
+    }
+
+    /**
+     * The nodes of a partition without its first damaged replica. They stay the same unless one replica is intact and all that remain
+     * answer, because a damaged copy is better than none.
+     */
+    private List<Integer> repaired(PlannedPartition partition, List<Integer> ill) {
+        List<Integer> after = new ArrayList<>(partition.nodes());
+        after.removeAll(ill);
+        if (after.isEmpty()) {
+            // An intact replica that is about to leave can still be copied.
+            Integer taker = partition.moving() ? taker(ill, partition) : null;
+            return taker == null
+                    ? partition.nodes()
+                    : Stream.concat(partition.nodes().stream(), Stream.of(taker))
+                            .toList();
+        }
+        after.addAll(ill.subList(1, ill.size()));
+        if (!after.stream().allMatch(cluster::leads)) {
+            return partition.nodes();
+        }
+        Integer taker = after.size() < partition.replicas() ? taker(after, partition) : null;
+        if (taker != null) {
+            after.add(taker);
+        }
+        // A damaged replica that runs still stores new records, which must not be on one disk only.
+        boolean isNeeded = after.size() < Math.min(2, partition.replicas() - 1)
+                && !partition.stopped().contains(ill.get(0));
+        return isNeeded ? partition.nodes() : after;
     }
 
     private void complete() {
@@ -277,7 +299,8 @@ public final class Planner {
         Map<Integer, Integer> leads = new HashMap<>();
         for (int p = 0; p < cluster.partitions(); p++) {
             List<Integer> mayLead = new ArrayList<>(cluster.nodesOf(p));
-            mayLead.removeIf(node -> !cluster.stays(node));
+            Set<Integer> damaged = cluster.partition(p).damaged();
+            mayLead.removeIf(node -> !cluster.stays(node) || damaged.contains(node));
             able.add(mayLead.isEmpty() ? new ArrayList<>(cluster.nodesOf(p)) : mayLead);
             leads.merge(able.get(p).get(0), 1, Integer::sum);
         }

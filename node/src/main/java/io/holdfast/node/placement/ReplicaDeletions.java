@@ -29,7 +29,7 @@ final class ReplicaDeletions {
 
     private volatile boolean isClosed;
 
-    /** @param deleters threads that do nothing else, because their queue can be long */
+    /** @param deleters threads that do nothing urgent, because their queue can be long */
     ReplicaDeletions(LocalReplicas replicas, Executor deleters) {
         this.replicas = replicas;
         this.deleters = deleters;

@@ -67,7 +67,7 @@ public final class ReplicaReconciler implements Closeable {
 
     /**
      * @param openers threads that close replicas that are no longer assigned to this node
-     * @param deleters threads that delete the replicas of deleted topics
+     * @param deleters threads that delete the replicas of deleted topics, and verify a replica before its others are deleted
      * @param thread a single thread that runs all passes
      */
     public ReplicaReconciler(
@@ -83,7 +83,7 @@ public final class ReplicaReconciler implements Closeable {
         this.replicas = hibernation.replicas();
         this.hibernation = hibernation;
         this.metadata = metadata;
-        this.members = new MemberChanges(MetadataImage.peer(self), metadata);
+        this.members = new MemberChanges(MetadataImage.peer(self), metadata, state.damaged(), deleters);
         this.controller =
                 new Controller(replica, metadata, members, state, self, config.nodeDeadAfter(), System::nanoTime);
         this.state = state;
@@ -235,14 +235,14 @@ public final class ReplicaReconciler implements Closeable {
             }
             WantedGroup wanted = WantedGroup.of(image, group);
             if (replica.isOpen()) {
-                members.keep(replica.group(), image, wanted, replica.commands()::nudge);
+                members.keep(replica, image, wanted);
                 housekeepIfDue(group, replica);
             }
             hibernation.checks().watch(replica, wanted);
         });
         members.flush();
         hibernation.checks().activateNeighbours();
-        leaders.spread(image, state.replicas());
+        leaders.spread(image, state.replicas(), state.damaged());
         String held = busy.report(System.nanoTime());
         if (!held.isEmpty()) {
             LOG.warn("{}", held);

@@ -1,7 +1,5 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.v1.ErrorReason;
-import java.util.Optional;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Context;
 import io.holdfast.consensus.Refusal;
@@ -21,11 +19,13 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Delivery;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -27,7 +27,7 @@ public record WantedGroup(List<Peer> members, long unconfirmedChange) {
     }
 
     /** Whether a group with these members has reached the intended state, and the metadata has recorded that. */
-    boolean isReached(Collection<Peer> now) {
+    public boolean isReached(Collection<Peer> now) {
         return unconfirmedChange == 0 && isMembers(now);
     }
 

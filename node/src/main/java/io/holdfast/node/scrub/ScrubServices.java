@@ -9,6 +9,7 @@ import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.storage.state.StateTables;
 import io.holdfast.v1.DamagedReplica;
 import io.holdfast.v1.GetScrubStatusRequest;
 import io.holdfast.v1.GetScrubStatusResponse;
@@ -25,11 +26,12 @@ public final class ScrubServices implements AutoCloseable {
     private final NodeContext node;
     private final Scrubber scrubber;
 
-    public ScrubServices(NodeContext node, NodeIdentity identity) throws IOException {
+    public ScrubServices(NodeContext node, NodeIdentity identity, StateTables tables) throws IOException {
         this.node = node;
         scrubber = new Scrubber(
                 node.state(),
                 identity,
+                tables,
                 node.config().scrubInterval(),
                 node.config().scrubBytesPerSecond());
         MetricRegistry registry = node.metrics().registry();

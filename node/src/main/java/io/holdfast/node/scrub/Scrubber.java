@@ -6,6 +6,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.state.StateTables;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all batches of all replicas on this node and verifies their checksums. It does this slowly every few days, and at full speed on
+ * Reads the logs of all replicas on this node and the state tables, and verifies their checksums. It does this slowly every few days, and at full speed on
  * request. Damage is reported like that found by any other read, and the controller repairs it. It has a thread of its own; any thread may
  * call the methods.
  *
@@ -29,6 +30,7 @@ public final class Scrubber implements Closeable {
 
     private final ClusterState state;
     private final NodeIdentity identity;
+    private final StateTables tables;
     private final Duration interval;
     private final long bytesPerSecond;
     private final Object lock = new Object();
@@ -51,10 +53,12 @@ public final class Scrubber implements Closeable {
      * @param interval time between the end of a round and the next one; zero to run only on request
      * @param bytesPerSecond speed of a regular round
      */
-    public Scrubber(ClusterState state, NodeIdentity identity, Duration interval, long bytesPerSecond)
+    public Scrubber(
+            ClusterState state, NodeIdentity identity, StateTables tables, Duration interval, long bytesPerSecond)
             throws IOException {
         this.state = state;
         this.identity = identity;
+        this.tables = tables;
         this.interval = interval;
         this.bytesPerSecond = bytesPerSecond;
         this.status = new Status(false, 0, 0, identity.scrubbedMs(), Map.of());
@@ -114,6 +118,7 @@ public final class Scrubber implements Closeable {
             long before = checked;
             long offset = 0;
             try {
+                one.getValue().log().verify(false);
                 Checked piece = one.getValue().log().check(offset, PIECE_BYTES);
                 while (piece.bytes() > 0) {
                     checked += piece.bytes();
@@ -130,7 +135,20 @@ public final class Scrubber implements Closeable {
             }
             LOG.debug("{}: {} bytes have correct checksums", one.getKey(), checked - before);
         }
+        verifyTables(damaged);
         finish(checked, damaged);
+    }
+
+    /** The tables belong to the whole node, so their damage is listed under the metadata group. No copy repairs it. */
+    private void verifyTables(Map<GroupId, String> damaged) {
+        try {
+            tables.verify();
+        } catch (DamagedLogException e) {
+            LOG.error("{}", e.getMessage());
+            damaged.put(GroupId.METADATA, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            LOG.info("the state tables were not read completely: {}", e.getMessage());
+        }
     }
 
     private void progress(long checked, long total, Map<GroupId, String> damaged) {

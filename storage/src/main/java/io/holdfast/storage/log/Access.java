@@ -1,8 +1,8 @@
 package io.holdfast.storage.log;
 
-import java.nio.file.Files;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 

@@ -1,8 +1,8 @@
 package io.holdfast.storage.log;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One line of a batch index: a batch whose records exist, and where its bytes are. 64 bytes, big-endian

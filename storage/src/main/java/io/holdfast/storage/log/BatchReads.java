@@ -44,7 +44,7 @@ final class BatchReads {
         List<BatchEntry> chosen = new ArrayList<>();
         long bytes = 0;
         long end = offset;
- BatchEntry before = null;
+        BatchEntry before = null;
         while (true) {
             List<BatchEntry> entries = segment.index().list(ordinal, Integer.MAX_VALUE);
             for (BatchEntry entry : entries) {

@@ -1,8 +1,8 @@
 package io.holdfast.storage.log;
 
-import java.nio.file.Path;
 import io.holdfast.record.RecordBatch;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 
 /** Checks stored bytes and adds the fields that the log assigns, to get a batch for readers. */
 final class BatchStamp {
@@ -22,8 +22,8 @@ final class BatchStamp {
                 || RecordBatch.sizeAt(batch) != entry.batchBytes()
                 || batch.get(batch.position() + MAGIC_AT) != RecordBatch.MAGIC
                 || batch.getInt(batch.position() + CRC_AT) != entry.batchCrc()) {
-            throw new DamagedLogException(file + " at " + entry.position() + ": batch of offset "
-                    + entry.baseOffset() + " does not match its checksum");
+            throw new DamagedLogException(file + " at " + entry.position() + ": batch of offset " + entry.baseOffset()
+                    + " does not match its checksum");
         }
     }
 }

@@ -28,8 +28,8 @@ public final class FlushedMark implements Closeable {
 
     /** @param folder of the log */
     public FlushedMark(Path folder) {
- this.folder = folder;
- }
+        this.folder = folder;
+    }
 
     /** Whether the folder has a mark, even an unreadable one. */
     public static boolean exists(Path folder) {

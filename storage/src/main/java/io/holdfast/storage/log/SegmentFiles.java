@@ -32,7 +32,8 @@ public final class SegmentFiles {
         parts.add(new Part(name.in(directory, Segment.DATA_SUFFIX), segment.appliedBytes()));
         parts.add(new Part(name.in(directory, Segment.INDEX_SUFFIX), segment.indexEntries() * BatchEntry.BYTES));
         if (segment.removedRanges() > 0) {
-            parts.add(new Part(name.in(directory, Segment.REMOVED_SUFFIX), segment.removedRanges() * RemovedOffsets.BYTES));
+            parts.add(new Part(
+                    name.in(directory, Segment.REMOVED_SUFFIX), segment.removedRanges() * RemovedOffsets.BYTES));
         }
         return parts;
     }

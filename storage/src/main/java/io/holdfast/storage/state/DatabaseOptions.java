@@ -1,6 +1,5 @@
 package io.holdfast.storage.state;
 
-import org.rocksdb.WALRecoveryMode;
 import io.holdfast.storage.state.StateTables.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.RocksDB;
+import org.rocksdb.WALRecoveryMode;
 
 /** How RocksDB stores the {@link StateTables}. These are native objects, which the database uses until it is closed. */
 final class DatabaseOptions implements AutoCloseable {

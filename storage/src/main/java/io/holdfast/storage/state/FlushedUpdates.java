@@ -57,7 +57,10 @@ final class FlushedUpdates {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try (DatabaseOptions options = new DatabaseOptions();
                 RocksDB db = RocksDB.openReadOnly(
-                        options.database().setWalDir(logs.toString()), directory.toString(), options.families(), handles)) {
+                        options.database().setWalDir(logs.toString()),
+                        directory.toString(),
+                        options.families(),
+                        handles)) {
             handles.forEach(ColumnFamilyHandle::close);
             return db.getLatestSequenceNumber();
         }
@@ -71,7 +74,8 @@ final class FlushedUpdates {
                 try (InputStream in = Files.newInputStream(log)) {
                     ByteBuffer start = ByteBuffer.wrap(in.readNBytes(FIRST_NUMBER_AT + Long.BYTES));
                     if (start.limit() == FIRST_NUMBER_AT + Long.BYTES) {
-                        first = Math.min(first, start.order(ByteOrder.LITTLE_ENDIAN).getLong(FIRST_NUMBER_AT));
+                        first = Math.min(
+                                first, start.order(ByteOrder.LITTLE_ENDIAN).getLong(FIRST_NUMBER_AT));
                     }
                 }
             }

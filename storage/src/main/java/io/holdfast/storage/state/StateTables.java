@@ -1,14 +1,11 @@
 package io.holdfast.storage.state;
 
-import java.io.UncheckedIOException;
-import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.Status;
-import org.rocksdb.WALRecoveryMode;
-import io.holdfast.storage.log.FlushedMark;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.FailedWriteException;
+import io.holdfast.storage.log.FlushedMark;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +20,15 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
+import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -105,7 +105,8 @@ public final class StateTables implements Closeable {
         StateTables tables;
         try {
             FlushedUpdates.check(directory);
-            if (!FlushedMark.exists(directory)) { // nothing says what was flushed, so only the last update may be incomplete
+            if (!FlushedMark.exists(
+                    directory)) { // nothing says what was flushed, so only the last update may be incomplete
                 options.database().setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
             }
             RocksDB db = RocksDB.open(options.database(), directory.toString(), options.families(), handles);
@@ -295,7 +296,8 @@ public final class StateTables implements Closeable {
                 mark(before + batch.count());
             }
         } catch (RocksDBException e) {
-            throw new FailedWriteException(String.valueOf(failed("write", directory, e).getMessage()), e);
+            throw new FailedWriteException(
+                    String.valueOf(failed("write", directory, e).getMessage()), e);
         } finally {
             open.readLock().unlock();
         }
@@ -336,9 +338,10 @@ public final class StateTables implements Closeable {
     }
 
     static DamagedLogException damaged(Path directory, String what) {
-        return new DamagedLogException("the state tables in " + directory + " are damaged, so this node may have forgotten"
-                + " records. Start it with an empty data directory, so that it gets new copies; if no other node has"
-                + " them, restore a backup: " + what);
+        return new DamagedLogException(
+                "the state tables in " + directory + " are damaged, so this node may have forgotten"
+                        + " records. Start it with an empty data directory, so that it gets new copies; if no other node has"
+                        + " them, restore a backup: " + what);
     }
 
     private static boolean startsWith(byte[] key, byte[] prefix) {

@@ -1,24 +1,24 @@
 package io.holdfast.storage.state;
 
-import io.holdfast.storage.log.DurableDirectory;
-import io.holdfast.storage.log.DamagedLogException;
-import java.util.stream.Stream;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Files;
-import java.util.Comparator;
-import java.util.Arrays;
-import java.util.TreeMap;
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.state.StateTables.Table;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -300,6 +300,13 @@ final class RatisGroup implements ReplicatedGroup {
         return requests.setMembers(members);
     }
 
+    /** Ratis refuses a transfer while a new member catches up, and waits for that member as long as it answers. */
+    @Override
+    public CompletableFuture<Void> resign(Peer to, Duration timeout) {
+        return transferLeadership(to, timeout)
+                .exceptionallyCompose(refused -> requests.transferLeadership(null, timeout));
+    }
+
     @Override
     public CompletableFuture<Void> transferLeadership(Peer to, Duration timeout) {
         return requests.transferLeadership(to, timeout);

@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,14 +112,15 @@ final class RatisRequests {
         }
     }
 
-    CompletableFuture<Void> transferLeadership(Peer to, Duration timeout) {
+    /** @param to null to step down, so that the members elect a leader */
+    CompletableFuture<Void> transferLeadership(@Nullable Peer to, Duration timeout) {
         try {
             return done(server.transferLeadershipAsync(new TransferLeadershipRequest(
                     clientId,
                     self,
                     RatisIds.of(group),
                     callIds.incrementAndGet(),
-                    RatisIds.of(to),
+                    to == null ? null : RatisIds.of(to),
                     timeout.toMillis())));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);

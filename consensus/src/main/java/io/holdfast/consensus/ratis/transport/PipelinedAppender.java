@@ -1,5 +1,7 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.raft.GroupMachine;
+import io.holdfast.consensus.ratis.RatisMachine;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
@@ -10,9 +12,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -212,11 +216,23 @@ final class PipelinedAppender extends LogAppenderBase {
             } catch (IOException | RuntimeException | OutOfMemoryError e) { // also if buffers or threads are short
                 if (isRunning()) { // otherwise the leader lost its leadership during the step
                     LOG.warn("{}: {}", this, e.toString(), e);
+                    withdrawIfDamaged(e);
                     failed();
                 }
             }
             done = wanted.addAndGet(-done);
         } while (done != 0);
+    }
+
+    /** Ratis reads older entries from its files for a follower. If they are damaged, the follower needs another leader. */
+    private void withdrawIfDamaged(Throwable failure) {
+        GroupMachine machine = RatisMachine.of(getServer()).machine();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (machine.groupId().isPartition()
+                    && (cause instanceof ChecksumException || cause instanceof CorruptedFileException)) {
+                machine.withdraw(cause);
+            }
+        }
     }
 
     private void step() throws IOException {
