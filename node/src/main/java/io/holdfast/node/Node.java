@@ -13,7 +13,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +30,12 @@ public final class Node implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
+    private static final long ANNOUNCE_MS = 500;
 
     private final NodeConfig config;
     private final Consumer<String> onFatal;
     private final Steps steps = new Steps();
+    private final AtomicBoolean warnedOfInitialNodes = new AtomicBoolean();
     private volatile String notReady = "the node is starting";
     /** Transfers the leaderships of this node; does nothing before the node can lead. */
     private volatile Runnable drain = () -> {};
@@ -64,10 +70,21 @@ public final class Node implements Closeable {
         NodeFoundation base = new NodeFoundation(config, version, steps, () -> notReady);
 
         notReady = "waiting for the other nodes of cluster.initial-nodes";
-        ClusterFormation.Outcome formation = new ClusterFormation(
-                        base.identity, config.initialNodes(), config.partitionEngine(), base.channels)
-                .run();
+        ClusterFormation search = new ClusterFormation(
+                base.identity,
+                config.initialNodes(),
+                config.partitionEngine(),
+                config.formAfter(),
+                base.greetings,
+                base.channels);
+        Future<?> announcements =
+                base.threads.timer.scheduleWithFixedDelay(search::announce, 0, ANNOUNCE_MS, TimeUnit.MILLISECONDS);
+        ClusterFormation.Outcome formation = search.run();
         ClusterState state = new ClusterState(formation.formation().getClusterId(), config.nodeId());
+        base.server.belongTo(state.clusterId());
+        base.greetings.onOtherCluster(
+                new SecondCluster(base.data, base.identity.self(), formation.formation(), state, onFatal)::greetedBy);
+        state.watch(() -> warnIfOnlyInitialNode(state));
         state.watch(() -> stopIfTooOld(state));
         base.encryptWhenPossible(state);
 
@@ -75,7 +92,13 @@ public final class Node implements Closeable {
         NodeGroups groups = new NodeGroups(base, formation, state, steps, onFatal);
 
         notReady = "registering with the metadata leader";
-        new NodeRegistration(base.identity.self(), config.initialNodes(), base.channels, groups.metadata, state)
+        new NodeRegistration(
+                        base.identity.self(),
+                        config.initialNodes(),
+                        base.greetings,
+                        base.channels,
+                        groups.metadata,
+                        state)
                 .run(formation.founder());
         catchUp(groups.metadataClient, state);
 
@@ -92,6 +115,7 @@ public final class Node implements Closeable {
                         base.threads.blocking,
                         base.threads.timer,
                         () -> onFatal.accept(NodeRegistration.REMOVED)));
+        announcements.cancel(false); // the peer watch greets all nodes from now on
         base.server.setServing(true);
         drain = () -> {
             services.drain();
@@ -119,6 +143,15 @@ public final class Node implements Closeable {
             state.publish(metadata.current(CATCH_UP_TIMEOUT).get());
         } catch (ExecutionException e) {
             LOG.info("the node starts with the metadata it had: {}", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void warnIfOnlyInitialNode(ClusterState state) {
+        if (state.image().nodes().size() > 1
+                && config.initialNodes().keySet().equals(Set.of(config.nodeId()))
+                && !warnedOfInitialNodes.getAndSet(true)) {
+            LOG.warn("add the other nodes to cluster.initial-nodes of this node: if it loses its data and starts while"
+                    + " they are down, it forms a second cluster");
         }
     }
 

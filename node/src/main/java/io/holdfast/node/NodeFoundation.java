@@ -8,6 +8,7 @@ import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.gateway.http.HttpServer;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.RequestMemory;
@@ -34,6 +35,7 @@ final class NodeFoundation {
     final NodeThreads threads;
     final StateTables tables;
     final NodeIdentity identity;
+    final Greetings greetings;
     /** Null if nothing is encrypted. */
     final @Nullable NodeTls tls;
 
@@ -52,12 +54,15 @@ final class NodeFoundation {
         DurableDirectory.createPrivate(data);
         steps.started("directory lock", DirectoryLock.take(data));
         DataFormat.check(data);
+        SecondCluster.checkNotFound(data);
         disk = new DiskSpace(data, config.diskFreeBytesMin());
         threads = steps.started("threads", new NodeThreads());
         tables = steps.started("state tables", StateTables.open(data.resolve("state"), data.resolve("native")));
         identity = NodeIdentity.open(tables, configured(config, version));
+        DataParts.checkHaveOwner(data, identity);
+        greetings = new Greetings(identity);
         tls = tls(config, steps);
-        nodeOperations = new NodeOperations(identity.self(), threads.senders, config.copyBytesPerSecond());
+        nodeOperations = new NodeOperations(identity, greetings, threads.senders, config.copyBytesPerSecond());
         requestMemory = new RequestMemory(config.limits().nodeBytesInFlightMax());
         server = steps.started(
                 "api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, requestMemory));
@@ -74,7 +79,7 @@ final class NodeFoundation {
                                 requestMemory,
                                 notReady::get,
                                 threads.requests));
-        channels = steps.started("channels", new NodeChannels(tls));
+        channels = steps.started("channels", new NodeChannels(tls, identity::clusterId));
     }
 
     private static NodeRow configured(NodeConfig config, String version) {

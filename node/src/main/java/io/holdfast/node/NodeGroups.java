@@ -65,16 +65,17 @@ final class NodeGroups {
         NodeConfig config = base.config;
         NodeThreads threads = base.threads;
         NodeRow self = base.identity.self();
-        IntFunction<String> addresses = node -> nodeAddress(config, state, node);
+        IntFunction<String> addresses = node -> nodeAddress(base, state, node);
         PayloadReaders payloadReaders =
                 steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
         TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
         boolean isShared = config.partitionEngine() == PartitionEngine.PARTITION_ENGINE_SHARED;
         RatisHost raft = new RatisHost(
                 MetadataImage.peer(self),
+                state.clusterId(),
                 config.bindHost(),
                 config.raftPort(),
-                base.data.resolve("raft"),
+                base.data.resolve(DataParts.RAFT),
                 config.raft(),
                 !isShared,
                 raftTls);
@@ -97,7 +98,7 @@ final class NodeGroups {
         gates = new ParentGates(state);
         partitions = new PartitionHost(
                 engine,
-                base.data.resolve("partitions"),
+                base.data.resolve(DataParts.PARTITIONS),
                 base.tables,
                 payloadReaders,
                 checkpoints,
@@ -147,10 +148,13 @@ final class NodeGroups {
         steps.started("metadata follower", follower);
     }
 
-    /** The address from the metadata. Before the node has metadata, the one from the configuration. */
-    private static String nodeAddress(NodeConfig config, ClusterState state, int node) {
+    /** The address from the metadata. Before the node has metadata, the one from which that node has called, or the configured one. */
+    private static String nodeAddress(NodeFoundation base, ClusterState state, int node) {
         String known = state.nodeAddress(node);
-        return known.isEmpty() ? config.initialNodes().getOrDefault(node, "") : known;
+        if (known.isEmpty()) {
+            known = base.greetings.addressOf(node);
+        }
+        return known.isEmpty() ? base.config.initialNodes().getOrDefault(node, "") : known;
     }
 
     /** The engine that runs all partitions of this node in one loop. It uses the port of Ratis. */
@@ -164,7 +168,8 @@ final class NodeGroups {
         NodeConfig config = base.config;
         SharedHost shared = new SharedHost(
                 MetadataImage.peer(base.identity.self()),
-                base.data.resolve("journal"),
+                state.clusterId(),
+                base.data.resolve(DataParts.JOURNAL),
                 JournalSettings.ofSize(config.journalBytes()),
                 Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
                 (channel, host, port) -> {

@@ -2,6 +2,7 @@ package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.engine.MessageFormat.Addressed;
 import io.holdfast.consensus.engine.member.Message;
+import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.netty.buffer.ByteBuf;
@@ -89,6 +90,10 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
         Matcher port = ADDRESS.matcher(address);
         if (!port.matches() || Integer.parseInt(port.group(1)) > PORT_MAX) { // the loop would fail when it answers
             throw new IOException("the address of " + sender + " is not host:port");
+        }
+        String cluster = hello.hasRemaining() ? Frames.readText(hello) : "";
+        if (ClusterIds.differ(links.clusterId(), cluster)) {
+            throw new IOException(ClusterIds.refusal(links.clusterId(), cluster));
         }
         links.know(List.of(Peer.of(sender, address)));
         from = sender;

@@ -19,7 +19,10 @@ final class Frames {
     /** "HFPART" and version 1. */
     static final long PREAMBLE = 0x4846_5041_5254_0001L;
 
-    /** The names of the sender and of the receiver, and the sender's address: each with its length (2). */
+    /**
+     * The names of the sender and of the receiver, the sender's address and its cluster: each with its length (2). Older versions
+     * neither send nor read the cluster.
+     */
     static final int HELLO = 0;
     /** {@link MessageFormat Messages}, without gaps. An empty frame shows that the sender lives. */
     static final int MESSAGES = 1;
@@ -47,12 +50,13 @@ final class Frames {
         return bytes;
     }
 
-    static ByteBuf hello(ByteBufAllocator allocator, Peer from, String to) {
+    static ByteBuf hello(ByteBufAllocator allocator, Peer from, String clusterId, String to) {
         ByteBuf preamble = allocator.directBuffer(256).writeLong(PREAMBLE);
         ByteBuf frame = begin(allocator, HELLO);
         write(from.name(), frame);
         write(to, frame);
         write(from.address(), frame);
+        write(clusterId, frame);
         finish(frame);
         preamble.writeBytes(frame);
         frame.release();

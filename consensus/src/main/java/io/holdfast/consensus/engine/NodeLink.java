@@ -39,6 +39,7 @@ final class NodeLink {
     private static final int UNANSWERED_MAX = 10;
 
     private final Peer self;
+    private final String clusterId;
     private final String name;
     private final Supplier<String> address;
     private final Bootstrap bootstrap;
@@ -56,8 +57,15 @@ final class NodeLink {
     private boolean isUrgent;
 
     /** @param address host:port; empty while it is unknown */
-    NodeLink(Peer self, String name, Supplier<String> address, Bootstrap bootstrap, LinkOpener opener) {
+    NodeLink(
+            Peer self,
+            String clusterId,
+            String name,
+            Supplier<String> address,
+            Bootstrap bootstrap,
+            LinkOpener opener) {
         this.self = self;
+        this.clusterId = clusterId;
         this.name = name;
         this.address = address;
         this.bootstrap = bootstrap;
@@ -206,7 +214,7 @@ final class NodeLink {
 
     private void connected(Channel opened) {
         unanswered.set(0);
-        opened.writeAndFlush(Frames.hello(opened.alloc(), self, name));
+        opened.writeAndFlush(Frames.hello(opened.alloc(), self, clusterId, name));
         channel = opened;
         opened.closeFuture()
                 .addListener(

@@ -22,6 +22,7 @@ final class NodeLinks implements Closeable {
     private static final long UNUSED_MS_MAX = 10_000;
 
     private final Peer self;
+    private final String clusterId;
     private final LinkOpener opener;
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("partition-links", true), NioIoHandler.newFactory());
@@ -29,9 +30,14 @@ final class NodeLinks implements Closeable {
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
     private final Map<String, Long> heard = new ConcurrentHashMap<>();
 
-    NodeLinks(Peer self, LinkOpener opener) {
+    NodeLinks(Peer self, String clusterId, LinkOpener opener) {
         this.self = self;
+        this.clusterId = clusterId;
         this.opener = opener;
+    }
+
+    String clusterId() {
+        return clusterId;
     }
 
     /** Learns the addresses of these nodes. */
@@ -61,6 +67,7 @@ final class NodeLinks implements Closeable {
                 name,
                 added -> new NodeLink(
                         self,
+                        clusterId,
                         added,
                         () -> addresses.getOrDefault(added, ""),
                         new Bootstrap().group(threads).channel(NioSocketChannel.class),

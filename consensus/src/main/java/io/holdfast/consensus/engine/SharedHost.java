@@ -63,12 +63,14 @@ public final class SharedHost implements GroupHost, Closeable {
     /**
      * Opens the journal.
      *
+     * @param clusterId nodes that name another cluster are refused
      * @param folder of the journal
      * @param opener prepares connections to other nodes, for example by encrypting them
      * @param onDiskFailure called when the journal has failed. The process must then stop, because the content of the disk is unknown
      */
     public SharedHost(
             Peer self,
+            String clusterId,
             Path folder,
             JournalSettings settings,
             Timing timing,
@@ -78,7 +80,7 @@ public final class SharedHost implements GroupHost, Closeable {
         this.self = self;
         this.journal = Journal.open(folder, settings);
         journal.groups().forEach(id -> known.add(new GroupId(id)));
-        this.links = new NodeLinks(self, opener);
+        this.links = new NodeLinks(self, clusterId, opener);
         this.loop = new GroupLoop(journal, timing, links, this::keepUp, onDiskFailure, workers);
         loop.start();
     }

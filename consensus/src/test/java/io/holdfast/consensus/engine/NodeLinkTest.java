@@ -24,7 +24,7 @@ class NodeLinkTest {
     /** After a long cut, TCP itself would use the dead connection for up to two minutes. */
     @Test
     void shouldReplaceAConnectionThatDoesNotAnswer() throws Exception {
-        NodeLinks links = new NodeLinks(new Peer(1, "i", "127.0.0.1:1"), (channel, host, port) -> {});
+        NodeLinks links = new NodeLinks(new Peer(1, "i", "127.0.0.1:1"), "cluster", (channel, host, port) -> {});
         try (ServerSocket other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             Peer peer = new Peer(2, "i", "127.0.0.1:" + other.getLocalPort());
             links.know(List.of(peer));
@@ -48,7 +48,7 @@ class NodeLinkTest {
 
     @Test
     void shouldSendNewsOfACommitWithTheNextMessage() throws Exception {
-        NodeLinks links = new NodeLinks(new Peer(1, "i", "127.0.0.1:1"), (channel, host, port) -> {});
+        NodeLinks links = new NodeLinks(new Peer(1, "i", "127.0.0.1:1"), "cluster", (channel, host, port) -> {});
         try (ServerSocket other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             Peer peer = new Peer(2, "i", "127.0.0.1:" + other.getLocalPort());
             links.know(List.of(peer));

@@ -134,13 +134,41 @@ class SharedEngineTest {
             EmbeddedChannel channel = new EmbeddedChannel();
             node.host().accept(channel);
             ByteBuf hello = Frames.hello(
-                    channel.alloc(), new Peer(9, "i", address), node.peer().name());
+                    channel.alloc(),
+                    new Peer(9, "i", address),
+                    "cluster",
+                    node.peer().name());
 
             channel.writeInbound(hello.skipBytes(Long.BYTES)); // the preamble
 
             assertThat(channel.isOpen()).isFalse();
             assertThat(node.host().links().peer("9-i").address()).isEmpty();
         }
+    }
+
+    @Test
+    void shouldRefuseOnlyGreetingsThatNameAnotherCluster() throws Exception {
+        start(1, SETTINGS);
+
+        assertThat(isGreetingAccepted("other", 0)).isFalse();
+        assertThat(isGreetingAccepted("cluster", 0)).isTrue();
+        assertThat(isGreetingAccepted("", Short.BYTES))
+                .as("of an older version")
+                .isTrue();
+    }
+
+    private boolean isGreetingAccepted(String clusterId, int bytesLeftOut) {
+        Node node = trio.node(0);
+        EmbeddedChannel channel = new EmbeddedChannel();
+        node.host().accept(channel);
+        ByteBuf hello = Frames.hello(
+                channel.alloc(),
+                new Peer(9, "i", "127.0.0.1:1"),
+                clusterId,
+                node.peer().name());
+        Frames.finish(hello.skipBytes(Long.BYTES).writerIndex(hello.writerIndex() - bytesLeftOut));
+        channel.writeInbound(hello);
+        return channel.isOpen();
     }
 
     /** The replica was deleted and added again while the machine of the old one took a checkpoint. */

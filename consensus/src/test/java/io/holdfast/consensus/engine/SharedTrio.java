@@ -59,6 +59,7 @@ final class SharedTrio implements Closeable {
                     RaftTrio.settings(Duration.ofSeconds(1), 4 << 20, 1));
             SharedHost shared = new SharedHost(
                     peer,
+                    "cluster",
                     folder.resolve("journal-" + peer.nodeId()),
                     settings,
                     TIMING,

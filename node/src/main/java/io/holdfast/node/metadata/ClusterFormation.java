@@ -1,5 +1,6 @@
 package io.holdfast.node.metadata;
 
+import com.google.common.base.Stopwatch;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.Formation;
@@ -10,31 +11,37 @@ import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.peer.NodeChannels;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cluster of a node, or forms a new one (docs/decisions/0003).
+ * Finds the cluster of a node, or forms a new one (docs/design/cluster.md).
  *
  * <p>A cluster is formed only once. The initial node with the lowest id waits until every other initial node reports that it has no
- * cluster. It then stores the list of all initial nodes with their incarnations, and the others copy the list. A node with an empty
- * directory therefore never assumes that the cluster is new. As long as one initial node knows the cluster, the node joins it with a new
- * incarnation, which is not a member of any group.
+ * cluster. A cluster can have more nodes than the initial ones, so the node also waits for their calls for some time. It then stores the
+ * list of all initial nodes with their incarnations, and the others copy the list. As long as an initial node or a caller knows the
+ * cluster, a node with an empty directory joins it with a new incarnation, which is not a member of any group.
  */
 public final class ClusterFormation {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormation.class);
     private static final long HELLO_TIMEOUT_MS = 1_000;
+    private static final long ANNOUNCE_TIMEOUT_MS = 5_000;
     private static final long RETRY_MS = 100;
     private static final long REMIND_MS = 10_000;
 
     private final NodeIdentity identity;
     private final Map<Integer, String> initialNodes;
     private final PartitionEngine engine;
+    private final Duration formAfter;
+    private final Greetings greetings;
     private final NodeChannels channels;
 
     /**
@@ -45,13 +52,39 @@ public final class ClusterFormation {
      */
     public record Outcome(Formation formation, List<NodeRow> peers, boolean founder) {}
 
-    /** @param engine what replicates the partitions if this node forms the cluster; otherwise it must be what the cluster has */
+    /**
+     * @param engine what replicates the partitions if this node forms the cluster; otherwise it must be what the cluster has
+     * @param formAfter how long to wait for calls of an existing cluster
+     */
     public ClusterFormation(
-            NodeIdentity identity, Map<Integer, String> initialNodes, PartitionEngine engine, NodeChannels channels) {
+            NodeIdentity identity,
+            Map<Integer, String> initialNodes,
+            PartitionEngine engine,
+            Duration formAfter,
+            Greetings greetings,
+            NodeChannels channels) {
         this.identity = identity;
         this.initialNodes = initialNodes;
         this.engine = engine;
+        this.formAfter = formAfter;
+        this.greetings = greetings;
         this.channels = channels;
+    }
+
+    /**
+     * Tells the initial nodes that this node has a cluster, if it has one, so that none of them forms another. To be repeated while the node
+     * starts, which can take longer than they wait. Does not block.
+     */
+    public void announce() {
+        if (identity.clusterId().isEmpty()) {
+            return;
+        }
+        initialNodes.forEach((id, address) -> {
+            if (id != self().getNodeId()) {
+                channels.to(address).resetConnectBackoff();
+                channels.ask(address, ANNOUNCE_TIMEOUT_MS, stub -> stub.hello(greetings.to(id)));
+            }
+        });
     }
 
     /**
@@ -60,33 +93,46 @@ public final class ClusterFormation {
      * @throws ConfigException if the cluster replicates its partitions differently from what this node is configured for
      */
     public Outcome run() throws IOException, InterruptedException {
-        long started = System.currentTimeMillis();
-        long reminded = started;
+        Stopwatch waited = Stopwatch.createStarted();
+        long remindAtMs = REMIND_MS;
         int others = initialNodes.size() - (initialNodes.containsKey(self().getNodeId()) ? 1 : 0);
+        if (identity.clusterId().isEmpty() && isLowest() && !formAfter.isZero()) {
+            LOG.info(
+                    "the data directory is empty: this node forms a new cluster unless it learns of one within {} ms",
+                    formAfter.toMillis());
+        }
         while (true) {
             Formation stored = identity.formation();
             if (stored != null && (isFounder(stored) || identity.replica(GroupId.METADATA) != null)) {
                 checkEngine(stored);
                 return outcome(stored, stored.getMembersList());
             }
-            List<HelloResponse> answers = hello();
-            for (HelloResponse answer : answers) {
-                if (answer.hasFormation()) {
-                    return adopt(answer, stored);
-                }
+            Map<Integer, HelloRequest> callers = greetings.callers();
+            List<HelloResponse> answers = askInitialNodes();
+            HelloResponse member = answers.stream()
+                    .filter(HelloResponse::hasFormation)
+                    .findFirst()
+                    .orElseGet(() -> askCallers(callers.values()));
+            if (member != null) {
+                return adopt(member, stored);
             }
-            if (stored == null && answers.size() == others && isLowest()) {
+            long empty = answers.stream()
+                    .filter(answer -> isLooking(answer.getNode(), callers))
+                    .count();
+            HelloRequest claim = callerWithCluster();
+            if (stored == null
+                    && claim == null
+                    && empty == others
+                    && isLowest()
+                    && waited.elapsed().compareTo(formAfter) >= 0) {
                 Formation formation = form(answers);
                 identity.storeFormation(formation);
                 LOG.info("formed cluster {} of {} nodes", formation.getClusterId(), formation.getMembersCount());
                 return outcome(formation, formation.getMembersList());
             }
-            if (System.currentTimeMillis() - reminded > REMIND_MS) {
-                reminded = System.currentTimeMillis();
-                LOG.warn(
-                        "waiting for the other nodes in cluster.initial-nodes: {} of {} have answered",
-                        answers.size(),
-                        others);
+            if (waited.elapsed().toMillis() > remindAtMs) {
+                remindAtMs += REMIND_MS;
+                remind(claim, empty, others);
             }
             Thread.sleep(RETRY_MS);
         }
@@ -100,29 +146,84 @@ public final class ClusterFormation {
         return initialNodes.keySet().iterator().next() == self().getNodeId();
     }
 
-    private List<HelloResponse> hello() {
+    private List<HelloResponse> askInitialNodes() {
         List<HelloResponse> answers = new ArrayList<>();
         initialNodes.forEach((id, address) -> {
-            if (id == self().getNodeId()) {
-                return;
-            }
-            try {
-                HelloResponse answer = channels.node(address, HELLO_TIMEOUT_MS)
-                        .hello(HelloRequest.newBuilder().setNode(self()).build());
-                if (answer.getNode().getNodeId() != id) {
-                    LOG.warn(
-                            "{} is node {}, but cluster.initial-nodes says {}",
-                            address,
-                            answer.getNode().getNodeId(),
-                            id);
-                } else {
-                    answers.add(answer);
-                }
-            } catch (StatusRuntimeException e) {
-                LOG.debug("node {} at {} does not answer: {}", id, address, e.getStatus());
+            HelloResponse answer = id == self().getNodeId() ? null : ask(id, address);
+            if (answer != null) {
+                answers.add(answer);
             }
         });
         return answers;
+    }
+
+    /** The answer of a caller whose cluster expects this node; null if there is none. */
+    private @Nullable HelloResponse askCallers(Collection<HelloRequest> callers) {
+        for (HelloRequest caller : callers) {
+            boolean isOlder = caller.getToNodeId() == 0; // its greeting names neither its cluster nor its addressee
+            if (isOlder || !caller.getClusterId().isEmpty()) {
+                HelloResponse answer =
+                        ask(caller.getNode().getNodeId(), caller.getNode().getNodeAddress());
+                if (answer != null && answer.hasFormation() && (!isOlder || namesThisNode(answer))) {
+                    return answer;
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean namesThisNode(HelloResponse answer) {
+        return Stream.concat(answer.getFormation().getMembersList().stream(), answer.getMetadataPeersList().stream())
+                .anyMatch(node -> node.getNodeId() == self().getNodeId()
+                        && node.getRaftAddress().equals(self().getRaftAddress()));
+    }
+
+    /** Null if that node does not answer at this address. */
+    private @Nullable HelloResponse ask(int id, String address) {
+        try {
+            HelloResponse answer = channels.node(address, HELLO_TIMEOUT_MS).hello(greetings.to(id));
+            if (answer.getNode().getNodeId() == id) {
+                return answer;
+            }
+            LOG.warn(
+                    "{} is node {}, not node {}: check cluster.initial-nodes and node.host",
+                    address,
+                    answer.getNode().getNodeId(),
+                    id);
+        } catch (StatusRuntimeException e) {
+            LOG.debug("node {} at {} does not answer: {}", id, address, e.getStatus());
+        }
+        return null;
+    }
+
+    /**
+     * Whether a node that has answered without a cluster really has none. Older versions also answer so while they load their data, but
+     * they greet other nodes in that time only if they look for a cluster.
+     *
+     * @param callers as they were before the node was asked
+     */
+    private static boolean isLooking(NodeRow node, Map<Integer, HelloRequest> callers) {
+        HelloRequest greeting = callers.get(node.getNodeId());
+        return greeting != null && greeting.getNode().getIncarnation().equals(node.getIncarnation());
+    }
+
+    private @Nullable HelloRequest callerWithCluster() {
+        return greetings.callers().values().stream()
+                .filter(caller -> !caller.getClusterId().isEmpty())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static void remind(@Nullable HelloRequest claim, long answered, int others) {
+        if (claim != null) {
+            LOG.warn(
+                    "waiting to join cluster {}: its node {} has called, but does not answer at {}",
+                    claim.getClusterId(),
+                    claim.getNode().getNodeId(),
+                    claim.getNode().getNodeAddress());
+        } else if (others > 0) {
+            LOG.warn("waiting for the other nodes in cluster.initial-nodes: {} of {} have answered", answered, others);
+        }
     }
 
     private Formation form(List<HelloResponse> answers) {

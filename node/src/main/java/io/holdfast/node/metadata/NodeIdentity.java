@@ -32,6 +32,7 @@ public final class NodeIdentity {
 
     private final StateTables tables;
     private final NodeRow self;
+    private volatile String clusterId = "";
 
     private NodeIdentity(StateTables tables, NodeRow self) {
         this.tables = tables;
@@ -56,11 +57,19 @@ public final class NodeIdentity {
         }
         NodeRow self = configured.toBuilder().setIncarnation(incarnation).build();
         tables.write(new Update().put(Table.NODE, SELF, self.toByteArray()));
-        return new NodeIdentity(tables, self);
+        NodeIdentity identity = new NodeIdentity(tables, self);
+        Formation formation = identity.formation();
+        identity.clusterId = formation == null ? "" : formation.getClusterId();
+        return identity;
     }
 
     public NodeRow self() {
         return self;
+    }
+
+    /** Empty until the node has joined or formed a cluster. */
+    public String clusterId() {
+        return clusterId;
     }
 
     @Nullable
@@ -71,6 +80,7 @@ public final class NodeIdentity {
 
     void storeFormation(Formation formation) throws IOException {
         tables.write(new Update().put(Table.NODE, FORMATION, formation.toByteArray()));
+        clusterId = formation.getClusterId();
     }
 
     /** When the node last finished comparing all its data with the checksums; 0 if never. */

@@ -4,7 +4,6 @@ import io.grpc.StatusRuntimeException;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.raft.Peer;
-import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.HelloResponse;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RegisterRequest;
@@ -24,6 +23,7 @@ public final class NodeRegistration {
     private static final long CALL_MS = 2_000;
     private static final long RETRY_MS = 50;
     private static final long HELLO_MS = 300;
+    private static final long REMIND_NANOS = 10_000_000_000L;
     private static final long STAND_AGAIN_NANOS = 500_000_000L;
     /** Limits the wait to become a voter. It can be in vain, because the leader decides this from the nodes that are available. */
     private static final long VOTE_NANOS = 10_000_000_000L;
@@ -34,19 +34,23 @@ public final class NodeRegistration {
 
     private final NodeRow self;
     private final Map<Integer, String> initialNodes;
+    private final Greetings greetings;
     private final NodeChannels channels;
     private final MetadataReplica metadata;
     private final ClusterState state;
+    private String lastFailure = "";
     private long stoodAt = System.nanoTime() - STAND_AGAIN_NANOS;
 
     public NodeRegistration(
             NodeRow self,
             Map<Integer, String> initialNodes,
+            Greetings greetings,
             NodeChannels channels,
             MetadataReplica metadata,
             ClusterState state) {
         this.self = self;
         this.initialNodes = initialNodes;
+        this.greetings = greetings;
         this.channels = channels;
         this.metadata = metadata;
         this.state = state;
@@ -61,12 +65,21 @@ public final class NodeRegistration {
      */
     public void run(boolean wasMember) throws IOException, InterruptedException {
         boolean accepted = false;
+        long remindAt = System.nanoTime() + REMIND_NANOS;
         while (!self.equals(state.image().nodes().get(self.getNodeId()))) {
             if (wasMember && metadata.votes() && metadata.leaderNode() == 0) {
                 standIfFirst();
             }
             if (!accepted) {
                 accepted = registerAnywhere();
+            }
+            if (System.nanoTime() - remindAt > 0) {
+                remindAt += REMIND_NANOS;
+                LOG.warn(
+                        "waiting to register in cluster {}, which needs a majority of the nodes that vote on its"
+                                + " metadata{}",
+                        state.clusterId(),
+                        lastFailure);
             }
             Thread.sleep(accepted ? 5 : RETRY_MS);
         }
@@ -99,12 +112,14 @@ public final class NodeRegistration {
                 continue;
             }
             try {
-                HelloResponse answer = channels.node(other.getValue(), HELLO_MS)
-                        .hello(HelloRequest.newBuilder().setNode(self).build());
+                HelloResponse answer = channels.node(other.getValue(), HELLO_MS).hello(greetings.to(other.getKey()));
+                if (!answer.getFormation().getClusterId().equals(state.clusterId())) {
+                    continue;
+                }
                 if (answer.getMetadataLeaderNode() != 0) {
                     return;
                 }
-                there += answer.hasFormation() ? 1 : 0;
+                there++;
             } catch (StatusRuntimeException e) {
                 LOG.debug("{} does not answer: {}", other.getValue(), e.getStatus());
             }
@@ -124,6 +139,10 @@ public final class NodeRegistration {
             addresses.add(initialNodes.getOrDefault(leader, state.nodeAddress(leader)));
         }
         addresses.addAll(initialNodes.values());
+        greetings
+                .callers()
+                .values()
+                .forEach(caller -> addresses.add(caller.getNode().getNodeAddress()));
         for (String address : addresses) {
             RegisterResponse response = registerAt(address);
             if (response != null && !response.getAccepted()) {
@@ -152,6 +171,7 @@ public final class NodeRegistration {
             }
             return response;
         } catch (StatusRuntimeException e) {
+            lastFailure = "; " + address + ": " + e.getMessage();
             LOG.debug("{} did not register this node: {}", address, e.getStatus());
             return null;
         }

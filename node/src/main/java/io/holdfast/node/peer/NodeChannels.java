@@ -1,7 +1,14 @@
 package io.holdfast.node.peer;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.internal.v1.NodeServiceGrpc;
 import io.holdfast.internal.v1.NodeServiceGrpc.NodeServiceFutureStub;
@@ -14,20 +21,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connections to the internal ports of other nodes, one per address, created when they are first needed. Any thread. */
 public final class NodeChannels implements Closeable {
     private static final int MESSAGE_BYTES_MAX = 80 << 20;
 
+    /** Each call names the caller's cluster in this header. */
+    public static final Metadata.Key<String> CLUSTER_ID =
+            Metadata.Key.of("holdfast-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final Supplier<String> clusterId;
     private final Map<Target, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final @Nullable NodeTls tls;
     private final @Nullable SslContext context;
 
     private record Target(String address, boolean isEncrypted) {}
 
-    /** @param tls null if connections are not encrypted */
-    public NodeChannels(@Nullable NodeTls tls) throws IOException {
+    /**
+     * @param tls null if connections are not encrypted
+     * @param clusterId of this node; empty while it has no cluster
+     */
+    public NodeChannels(@Nullable NodeTls tls, Supplier<String> clusterId) throws IOException {
+        this.clusterId = clusterId;
         this.tls = tls;
         this.context = tls == null ? null : tls.toNodes();
     }
@@ -38,6 +55,7 @@ public final class NodeChannels implements Closeable {
                 target -> (target.isEncrypted
                                 ? NettyChannelBuilder.forTarget(address).sslContext(context)
                                 : NettyChannelBuilder.forTarget(address).usePlaintext())
+                        .intercept(new ClusterHeader())
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .keepAliveTime(10, TimeUnit.SECONDS)
                         .keepAliveTimeout(5, TimeUnit.SECONDS)
@@ -61,5 +79,18 @@ public final class NodeChannels implements Closeable {
     @Override
     public void close() {
         channels.values().forEach(ManagedChannel::shutdownNow);
+    }
+
+    private final class ClusterHeader implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void start(Listener<R> listener, Metadata headers) {
+                    headers.put(CLUSTER_ID, clusterId.get());
+                    super.start(listener, headers);
+                }
+            };
+        }
     }
 }

@@ -88,22 +88,38 @@ public final class PeerWatch implements Closeable {
         timer.scheduleWithFixedDelay(this::ping, PING_MS, PING_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Calls all nodes regularly, because a paused process keeps its connections. */
+    /**
+     * Calls all nodes regularly, because a paused process keeps its connections. A node that has lost its data waits only some seconds for
+     * such a call, so a connection that has failed is tried again each time.
+     */
     private void ping() {
-        watched.forEach((node, address) -> GrpcFutures.future(NodeServiceGrpc.newFutureStub(channels.to(address))
-                        .withDeadlineAfter(PING_MS, TimeUnit.MILLISECONDS)
-                        .hello(HelloRequest.newBuilder().setNode(self).build()))
-                .whenComplete((answer, failure) -> {
-                    if (failure == null && answer.getRemoved()) {
-                        onRemoved.run();
+        watched.forEach((node, address) -> {
+            channels.to(address).resetConnectBackoff();
+            channels.ask(address, PING_MS, stub -> stub.hello(greeting(node))).whenComplete((answer, failure) -> {
+                boolean answers = failure == null
+                        && answer.getNode().getNodeId() == node
+                        && answer.getFormation().getClusterId().equals(state.clusterId());
+                if (answers && answer.getRemoved()) {
+                    onRemoved.run();
+                }
+                if (watched.containsKey(node)) {
+                    state.setDown(node, !answers);
+                    if (answers) {
+                        state.damaged().reported(node, groups(answer.getDamagedGroupIdsList()));
                     }
-                    if (watched.containsKey(node)) {
-                        state.setDown(node, failure != null);
-                        if (failure == null) {
-                            state.damaged().reported(node, groups(answer.getDamagedGroupIdsList()));
-                        }
-                    }
-                }));
+                }
+            });
+        });
+    }
+
+    private HelloRequest greeting(int node) {
+        NodeRow expected = state.image().nodes().get(node);
+        return HelloRequest.newBuilder()
+                .setNode(self)
+                .setClusterId(state.clusterId())
+                .setToNodeId(node)
+                .setToIncarnation(expected != null && metadata.isLed() ? expected.getIncarnation() : "")
+                .build();
     }
 
     private static Set<GroupId> groups(List<ByteString> ids) {

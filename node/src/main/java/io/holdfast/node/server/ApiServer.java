@@ -37,6 +37,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     private final HealthStatusManager health = new HealthStatusManager();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final FieldCheck fields = new FieldCheck();
+    private final ClusterCheck cluster = new ClusterCheck();
     private final UserConnections connections = new UserConnections();
     private final GrpcCalls clientCalls;
     private final GrpcCalls nodeCalls;
@@ -79,7 +80,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     boss,
                     workers,
                     executor,
-                    List.of(() -> nodeCalls.bind(hello)),
+                    List.of(() -> ServerInterceptors.intercept(nodeCalls.bind(hello), cluster)),
                     null,
                     null);
         } catch (IOException e) {
@@ -90,6 +91,11 @@ public final class ApiServer implements ApiRegistry, Closeable {
             throw e;
         }
         clients = opened;
+    }
+
+    /** Refuses nodes of other clusters from now on. */
+    public void belongTo(String clusterId) {
+        cluster.belongTo(clusterId);
     }
 
     /** Authenticates the clients of services that are added later. */
@@ -106,7 +112,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     public void add(ApiService service) {
         clients.add(ElementCheck.on(ServerInterceptors.intercept(clientCalls.bind(service), fields)));
         // A forwarded request may come from a newer version.
-        nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), fields));
+        nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), fields, cluster));
         String name = service.descriptor().getName();
         names.add(name);
         health.setStatus(name, ServingStatus.SERVING);
@@ -114,7 +120,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
 
     @Override
     public void addInternal(ApiService service) {
-        nodes.add(nodeCalls.bind(service));
+        nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), cluster));
     }
 
     /** Sets the status that grpc.health.v1 reports. All services must have been added before the first call. */

@@ -41,6 +41,8 @@ import io.holdfast.internal.v1.StandForElectionResponse;
 import io.holdfast.internal.v1.SubmitMetadataRequest;
 import io.holdfast.internal.v1.SubmitMetadataResponse;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.Greetings;
+import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.replica.Hibernation;
 import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.request.ApiService;
@@ -57,14 +59,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operations that the nodes of a cluster call on each other. Hello is available from the start, the others when the node has its
- * replicas. Any thread.
+ * The operations that the nodes of a cluster call on each other. A node without a cluster answers Hello from the start. The other
+ * operations are available when the node has its replicas. Any thread.
  */
 public final class NodeOperations {
     private static final Logger LOG = LoggerFactory.getLogger(NodeOperations.class);
     private static final int DAMAGED_MAX = 1_000;
 
     private final NodeRow self;
+    private final NodeIdentity identity;
+    private final Greetings greetings;
     private final Executor senders;
     private final RateLimiter copyRate;
     private volatile @Nullable Formation formation;
@@ -76,8 +80,10 @@ public final class NodeOperations {
      * @param senders send checkpoints, and wait for disks and other nodes
      * @param copyBytesPerSecond limit for all transfers together
      */
-    public NodeOperations(NodeRow self, Executor senders, long copyBytesPerSecond) {
-        this.self = self;
+    public NodeOperations(NodeIdentity identity, Greetings greetings, Executor senders, long copyBytesPerSecond) {
+        this.self = identity.self();
+        this.identity = identity;
+        this.greetings = greetings;
         this.senders = senders;
         this.copyRate = RateLimiter.create(copyBytesPerSecond);
     }
@@ -95,7 +101,11 @@ public final class NodeOperations {
 
     private CompletableFuture<HelloResponse> hello(RequestContext context, HelloRequest request) {
         HelloResponse.Builder response = HelloResponse.newBuilder().setNode(self);
+        greetings.received(request);
         Formation cluster = formation;
+        if (cluster == null && !identity.clusterId().isEmpty()) { // an answer would say that the node has no cluster
+            throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: the node is starting");
+        }
         MetadataReplica replica = metadata;
         ClusterState known = state;
         if (known != null) {

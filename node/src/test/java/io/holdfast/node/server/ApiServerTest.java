@@ -21,6 +21,7 @@ import io.holdfast.internal.v1.SettlePartitionRequest;
 import io.holdfast.internal.v1.SubmitMetadataRequest;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
@@ -113,6 +114,27 @@ class ApiServerTest {
                         .withDeadlineAfter(30, TimeUnit.SECONDS)
                         .settlePartition(SettlePartitionRequest.getDefaultInstance()))
                 .hasMessageContaining("UNIMPLEMENTED");
+    }
+
+    @Test
+    void shouldRefuseNodesOfAnotherClusterExceptForHello() throws IOException {
+        server.belongTo("ours");
+        String address = "127.0.0.1:" + config.nodePort();
+        SubmitMetadataRequest request = SubmitMetadataRequest.getDefaultInstance();
+        try (NodeChannels theirs = new NodeChannels(null, () -> "theirs");
+                NodeChannels ours = new NodeChannels(null, () -> "ours")) {
+            assertThatThrownBy(() -> theirs.node(address, 30_000).submitMetadata(request))
+                    .hasMessageContaining("belongs to cluster ours");
+            assertThatThrownBy(() -> BackupServiceGrpc.newBlockingStub(theirs.to(address))
+                            .restoreBatches(RestoreBatchesRequest.getDefaultInstance()))
+                    .hasMessageContaining("belongs to cluster ours");
+            assertThat(theirs.node(address, 30_000).hello(HelloRequest.getDefaultInstance()))
+                    .isNotNull();
+            assertThat(ours.node(address, 30_000).submitMetadata(request)).isNotNull();
+        }
+        assertThat(NodeServiceGrpc.newBlockingStub(channel(config.nodePort())).submitMetadata(request))
+                .as("an older version names no cluster")
+                .isNotNull();
     }
 
     /** Also a forwarded request may come from a newer version. */

@@ -60,12 +60,13 @@ public final class RatisHost implements GroupHost, Closeable {
     /** The groups whose messages the transport accepts. */
     private final Set<GroupId> accepted = ConcurrentHashMap.newKeySet();
 
-    /** Creates a host for many groups, whose connections to other nodes are not encrypted. */
+    /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. */
     public RatisHost(Peer self, String bindHost, int bindPort, Path storage, RaftSettings settings) throws IOException {
-        this(self, bindHost, bindPort, storage, settings, true, null);
+        this(self, "", bindHost, bindPort, storage, settings, true, null);
     }
 
     /**
+     * @param clusterId nodes that name another cluster are refused
      * @param storage folder of the groups' Raft logs
      * @param bindHost address on which the Raft port listens
      * @param isForMany whether there will be more than a few groups
@@ -73,6 +74,7 @@ public final class RatisHost implements GroupHost, Closeable {
      */
     public RatisHost(
             Peer self,
+            String clusterId,
             String bindHost,
             int bindPort,
             Path storage,
@@ -88,6 +90,7 @@ public final class RatisHost implements GroupHost, Closeable {
         RaftProperties properties = RaftProps.of(settings, nothing);
         transport = new RaftTransport(new TransportSettings(
                 RatisIds.of(self),
+                clusterId,
                 this::serverOf,
                 bindHost,
                 bindPort,

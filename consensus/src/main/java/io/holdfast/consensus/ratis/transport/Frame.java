@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -13,12 +15,18 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
 /**
  * One message on a connection: {@code length (4) kind (1) call (8) body (length - 9)}, big-endian. The caller first sends
- * {@link #PREAMBLE}. Then it sends requests, and the other side sends answers that carry the call number of their request. The body belongs
+ * {@link #PREAMBLE} and a {@link #GREETING}. Then it sends requests, and the other side sends answers that carry the call number of their request. The body belongs
  * to the reader of the connection and is valid only while the frame is being processed.
  */
 record Frame(Kind kind, long call, ByteString body) {
     /** "HFRAFT" and version 1. */
     static final long PREAMBLE = 0x4846_5241_4654_0001L;
+
+    /**
+     * The call number of the greeting, which names the caller's cluster and needs no answer. It has the form of a {@link Kind#READ_INDEX}
+     * request without an addressee. Versions that know no greeting refuse that one request, whereas a new kind would end the connection.
+     */
+    static final long GREETING = 0;
 
     static final int HEADER_BYTES = 13;
     /** Bytes that the length includes in addition to the body. */
@@ -63,6 +71,25 @@ record Frame(Kind kind, long call, ByteString body) {
                 bytes.release();
             }
         }
+    }
+
+    static ByteBuf greeting(ByteBufAllocator allocator, String clusterId) {
+        ReadIndexRequestProto body = ReadIndexRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8(clusterId)))
+                .build();
+        return encode(allocator, Kind.READ_INDEX, GREETING, body);
+    }
+
+    boolean isGreeting() {
+        return kind == Kind.READ_INDEX && call == GREETING;
+    }
+
+    /** The cluster that a greeting names. */
+    String clusterId() throws InvalidProtocolBufferException {
+        return parse(ReadIndexRequestProto.parser())
+                .getServerRequest()
+                .getRequestorId()
+                .toStringUtf8();
     }
 
     static ByteBuf failure(ByteBufAllocator allocator, long call, Throwable cause) {

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -34,13 +35,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Two kinds of requests are refused before Raft sees them. The first is a request for another incarnation of this node: its votes and
  * log are lost, and this incarnation must not answer for it. The second is a request for a group that is not open or is just being opened,
- * because Ratis fails if it receives requests while a group starts.
+ * because Ratis fails if it receives requests while a group starts. All requests of a node of another cluster are refused too.
  */
 final class InboundCalls extends FrameReader {
     private static final Logger LOG = LoggerFactory.getLogger(InboundCalls.class);
 
     private final Channel channel;
     private final RaftPeerId self;
+    private final String clusterId;
     private final GroupServers servers;
     private final Function<RaftServer.Division, CompletableFuture<Void>> confirmLeader;
     private final Predicate<RaftGroupId> openGroups;
@@ -48,10 +50,13 @@ final class InboundCalls extends FrameReader {
     private final Executor blocking;
     private final Outbox outbox;
     private final GroupLanes lanes;
+    /** Empty unless the caller has named it. */
+    private String callersCluster = "";
 
     InboundCalls(
             Channel channel,
             RaftPeerId self,
+            String clusterId,
             GroupServers servers,
             Function<RaftServer.Division, CompletableFuture<Void>> confirmLeader,
             Predicate<RaftGroupId> openGroups,
@@ -61,6 +66,7 @@ final class InboundCalls extends FrameReader {
         super(bodyBytesMax, true);
         this.channel = channel;
         this.self = self;
+        this.clusterId = clusterId;
         this.servers = servers;
         this.confirmLeader = confirmLeader;
         this.openGroups = openGroups;
@@ -72,6 +78,10 @@ final class InboundCalls extends FrameReader {
 
     @Override
     void onFrame(Frame frame) throws IOException {
+        if (frame.isGreeting()) {
+            callersCluster = frame.clusterId();
+            return;
+        }
         switch (frame.kind()) {
             case APPEND -> append(frame.call(), frame.parse(AppendEntriesRequestProto.parser()));
             case READ_INDEX -> readIndex(frame.call(), frame.parse(ReadIndexRequestProto.parser()));
@@ -221,6 +231,9 @@ final class InboundCalls extends FrameReader {
     }
 
     private void check(RaftRpcRequestProto request) throws IOException {
+        if (ClusterIds.differ(clusterId, callersCluster)) { // after a close, the caller would connect again at once
+            throw new IOException(ClusterIds.refusal(clusterId, callersCluster));
+        }
         RaftPeerId addressee = RaftPeerId.valueOf(request.getReplyId());
         if (!addressee.equals(self)) {
             throw new IOException(addressee + " is not at this address: this is " + self);

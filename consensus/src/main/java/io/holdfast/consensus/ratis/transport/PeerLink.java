@@ -37,6 +37,7 @@ final class PeerLink {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(4 << 20, 8 << 20);
 
     private final String address;
+    private final String clusterId;
     private final Bootstrap bootstrap;
     private final long timeoutNanos;
     private final long silenceNanos;
@@ -56,12 +57,14 @@ final class PeerLink {
      */
     PeerLink(
             String address,
+            String clusterId,
             Bootstrap events,
             int bodyBytesMax,
             long timeoutNanos,
             long silenceNanos,
             @Nullable TransportTls tls) {
         this.address = address;
+        this.clusterId = clusterId;
         this.timeoutNanos = timeoutNanos;
         this.silenceNanos = silenceNanos;
         int colon = address.lastIndexOf(':');
@@ -229,7 +232,8 @@ final class PeerLink {
 
         private void established(ChannelHandlerContext context) {
             isEstablished = true;
-            context.writeAndFlush(channel.alloc().buffer(Long.BYTES).writeLong(Frame.PREAMBLE));
+            context.write(channel.alloc().buffer(Long.BYTES).writeLong(Frame.PREAMBLE));
+            context.writeAndFlush(Frame.greeting(channel.alloc(), clusterId));
             boolean unwanted;
             synchronized (PeerLink.this) {
                 connecting = false;

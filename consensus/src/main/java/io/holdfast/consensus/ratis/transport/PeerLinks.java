@@ -65,6 +65,7 @@ final class PeerLinks {
                 address,
                 to -> new PeerLink(
                         to,
+                        settings.clusterId(),
                         new Bootstrap().group(loops).channel(NioSocketChannel.class),
                         settings.messageBytesMax(),
                         TimeUnit.MILLISECONDS.toNanos(settings.timeoutMs()),

@@ -71,6 +71,7 @@ public final class RaftTransport implements RaftServerRpc {
                                             () -> new InboundCalls(
                                                     channel,
                                                     settings.self(),
+                                                    settings.clusterId(),
                                                     settings.servers(),
                                                     RaftTransport.this::confirmLeader,
                                                     settings.openGroups(),

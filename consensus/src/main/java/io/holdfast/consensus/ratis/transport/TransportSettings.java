@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * @param self this node
+ * @param clusterId its cluster
  * @param servers the Ratis servers that share the transport
  * @param messageBytesMax largest message that is accepted or sent, without its header
  * @param timeoutMs time after which an unanswered request has failed
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TransportSettings(
         RaftPeerId self,
+        String clusterId,
         GroupServers servers,
         String bindHost,
         int bindPort,

@@ -90,6 +90,7 @@ class PeerLinkTest {
     private static PeerLink link(ServerSocket to, EventLoopGroup events, long silenceNanos) {
         return new PeerLink(
                 "127.0.0.1:" + to.getLocalPort(),
+                "cluster",
                 new Bootstrap().group(events).channel(NioSocketChannel.class),
                 1 << 20,
                 TimeUnit.MILLISECONDS.toNanos(ANSWER_MS),

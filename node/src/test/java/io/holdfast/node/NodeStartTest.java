@@ -1,0 +1,83 @@
+package io.holdfast.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.internal.v1.HelloRequest;
+import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.ConfigSource;
+import io.holdfast.node.config.FreePorts;
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.peer.NodeChannels;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The only initial node, and what it takes for a first start. */
+class NodeStartTest {
+    @TempDir
+    private Path folder;
+
+    private final List<String> fatal = new CopyOnWriteArrayList<>();
+    private NodeConfig config;
+
+    @BeforeEach
+    void configure() throws IOException {
+        List<Integer> ports = FreePorts.find(3);
+        config = ConfigSource.loadForDevelopment(
+                System.getenv(),
+                List.of(
+                        "node.data-dir=" + folder.resolve("data"),
+                        "listen.api-port=" + ports.get(0),
+                        "listen.raft-port=" + ports.get(1),
+                        "listen.node-port=" + ports.get(2),
+                        "listen.http-port=0",
+                        "cluster.initial-nodes=1@127.0.0.1:" + ports.get(2),
+                        "shutdown.timeout=0s"));
+    }
+
+    private Node start() throws Exception {
+        return Node.start(config, "test", fatal::add);
+    }
+
+    @Test
+    void shouldRefuseToStartWithoutItsStateTables() throws Exception {
+        start().close();
+        Files.move(config.dataDirectory().resolve("state"), folder.resolve("lost"));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> start().close())
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("state tables that belong to it are missing");
+        }
+    }
+
+    @Test
+    void shouldStopForGoodWhenARunningClusterExpectsItHere() throws Exception {
+        HelloRequest.Builder greeting = HelloRequest.newBuilder()
+                .setNode(NodeRow.newBuilder().setNodeId(2))
+                .setClusterId("other");
+        try (Node node = start();
+                NodeChannels channels = new NodeChannels(null, () -> "other")) {
+            var stub = channels.node(config.nodeAddress(), 120_000);
+            stub.hello(greeting.setToNodeId(1).build());
+            stub.hello(greeting.setToNodeId(3).setToIncarnation("lost").build());
+            assertThat(fatal)
+                    .as("a cluster without a leader, and one that expects another node")
+                    .isEmpty();
+
+            stub.hello(greeting.setToNodeId(1).build());
+
+            assertThat(fatal).singleElement().asString().contains("has formed a cluster of its own");
+        }
+        assertThatThrownBy(this::start).isInstanceOf(ConfigException.class).hasMessage(fatal.get(0));
+        Files.delete(config.dataDirectory().resolve("other-cluster"));
+        start().close();
+    }
+}
