@@ -31,50 +31,45 @@ public final class RateLimit {
 
     /** Takes an amount and returns null. If the limit is exceeded, takes nothing and returns the time to wait before asking again. */
     @Nullable
-    public Duration take(int bytes, long nowNanos) {
-        long rate = perSecond;
-        return rate == 0 ? null : take(bytes, rate, nowNanos);
-    }
-
-    /**
-     * Counts an amount that was already used.
-     *
-     * @return nanoseconds to wait before using more; 0 if some is available
-     */
-    public long charge(int amount, long nowNanos) {
-        long rate = perSecond;
-        return rate == 0 ? 0 : charge(amount, rate, nowNanos);
-    }
-
-    private synchronized long charge(int amount, long rate, long nowNanos) {
-        if (paidNanos == 0 || nowNanos - paidNanos > BURST_NANOS) {
-            paidNanos = nowNanos - BURST_NANOS;
+    public Duration take(int amount, long nowNanos) {
+        if (perSecond == 0) {
+            return null;
         }
-        paidNanos += nanos(amount, rate);
-        return Math.max(0, paidNanos - nowNanos);
+        synchronized (this) {
+            long wait = waitNanos(nowNanos);
+            if (wait > 0) {
+                return askAgainAfter(wait);
+            }
+            charge(amount, nowNanos);
+            return null;
+        }
+    }
+
+    /** When a caller that must wait should ask again. */
+    public static Duration askAgainAfter(long waitNanos) {
+        return Duration.ofNanos(Math.min(waitNanos, WAIT_NANOS_MAX));
+    }
+
+    /** The time until everything taken so far is within the limit; 0 if it is. */
+    public synchronized long waitNanos(long nowNanos) {
+        return paidNanos == 0 ? 0 : Math.max(0, paidNanos - nowNanos);
+    }
+
+    /** Counts an amount, even if the limit is exceeded. */
+    public synchronized void charge(int amount, long nowNanos) {
+        if (perSecond != 0) {
+            if (paidNanos == 0 || nowNanos - paidNanos > BURST_NANOS) {
+                paidNanos = nowNanos - BURST_NANOS;
+            }
+            paidNanos += nanos(amount, perSecond);
+        }
     }
 
     /** Returns an amount that was taken but not used. */
-    public void giveBack(int bytes) {
-        long rate = perSecond;
-        if (rate != 0) {
-            giveBack(bytes, rate);
+    public synchronized void giveBack(int amount) {
+        if (paidNanos != 0) {
+            paidNanos -= nanos(amount, perSecond);
         }
-    }
-
-    private synchronized void giveBack(int bytes, long rate) {
-        paidNanos -= nanos(bytes, rate);
-    }
-
-    private synchronized @Nullable Duration take(int bytes, long rate, long nowNanos) {
-        if (paidNanos - nowNanos > 0) {
-            return Duration.ofNanos(Math.min(paidNanos - nowNanos, WAIT_NANOS_MAX));
-        }
-        if (paidNanos == 0 || nowNanos - paidNanos > BURST_NANOS) {
-            paidNanos = nowNanos - BURST_NANOS;
-        }
-        paidNanos += nanos(bytes, rate);
-        return null;
     }
 
     private static long nanos(int bytes, long rate) {

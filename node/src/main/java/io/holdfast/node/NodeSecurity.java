@@ -34,14 +34,15 @@ final class NodeSecurity implements Closeable {
             MetadataClient metadata,
             NodeThreads threads) {
         this.state = state;
-        access = new AccessControl(state, config.security().isEnforced());
+        boolean isEnforced = config.security().isEnforced();
+        AuditLog audit = new AuditLog(isEnforced ? new AuditEvents(metadata, threads.requests, threads.timer) : null);
+        access = new AccessControl(state, isEnforced, audit);
         Tokens accepted = config.security().tokens();
         tokens = accepted == null ? null : new TokenVerifier(accepted);
         sessions = tls == null ? null : new Sessions(state, tls.signatures(), System::currentTimeMillis);
         authenticator = new UserAuthenticator(state, tokens, sessions, System::currentTimeMillis);
-        AuditLog audit =
-                new AuditLog(access.isEnforced() ? new AuditEvents(metadata, threads.requests, threads.timer) : null);
-        guard = new AccessGuard(access, state, audit, threads.requests, threads.timer);
+
+        guard = new AccessGuard(access, state, threads.requests, threads.timer);
     }
 
     /** Makes the gRPC ports authenticate users, and limit their connections. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /**
  * The operations of the API for gateways. They are checked and limited as for gRPC, because the services come through the same guard.
@@ -69,6 +70,25 @@ public final class GatewayOperations {
     public <Q, R> CompletableFuture<R> call(RequestContext context, MethodDescriptor<Q, R> method, Q request) {
         try {
             return unary(method).run(context, request);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Runs the steps by which a gateway translates a request for a call, after checking the permissions of that call. So a caller without
+     * them gets the same refusal in each protocol, and the audit log has the request once, even if a step fails. Every failure is one of
+     * the future.
+     *
+     * @param names a request with the names of the resources
+     */
+    public <Q, T> CompletableFuture<T> checked(
+            RequestContext context,
+            MethodDescriptor<Q, ?> method,
+            Q names,
+            Function<RequestContext, CompletableFuture<T>> steps) {
+        try {
+            return steps.apply(guard.check(context, method, names));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -12,6 +12,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -36,7 +37,7 @@ public final class GatewayPort implements Closeable {
      *
      * @param protocol names the threads
      * @param setting names the port in error messages
-     * @param tls null: connections are not encrypted
+     * @param tls null: connections are not encrypted. With {@code security.plaintext: accept}, each client chooses
      * @param handlers adds the handlers of the protocol to a new connection
      */
     public GatewayPort(
@@ -49,6 +50,7 @@ public final class GatewayPort implements Closeable {
             throws IOException {
         loops = new MultiThreadIoEventLoopGroup(
                 THREADS, new DefaultThreadFactory(protocol, true), NioIoHandler.newFactory());
+        boolean acceptsPlaintext = config.security().acceptsPlaintext();
         int connectionsMax = config.limits().connectionsMax();
         try {
             listening = new ServerBootstrap()
@@ -62,7 +64,11 @@ public final class GatewayPort implements Closeable {
                         protected void initChannel(Channel channel) {
                             accepted.add(channel);
                             if (tls != null) {
-                                channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+                                channel.pipeline()
+                                        .addLast(
+                                                acceptsPlaintext
+                                                        ? new OptionalSslHandler(tls)
+                                                        : tls.newHandler(channel.alloc()));
                             }
                             handlers.accept(channel);
                         }

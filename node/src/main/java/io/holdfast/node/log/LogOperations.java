@@ -186,7 +186,7 @@ public final class LogOperations {
             RequestContext context, LookupOffsetsRequest request, TopicPartition partition) {
         CompletableFuture<LookupOffsetsResponse> one;
         try {
-            node.access().check(context.principal(), Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
+            node.access().check(context, "LookupOffsets", Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
             GroupId group = node.state().group(partition);
             LookupOffsetsRequest alone = request.toBuilder()
                     .clearPartitions()

@@ -9,6 +9,7 @@ import io.holdfast.consensus.metadata.NamedProducers;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.Sequence;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,8 @@ final class ProducerAccess {
      * @return what stands for the sender in the partition; 0 if the partition must not check it
      * @throws Refusal PERMISSION_DENIED
      */
-    long check(Principal principal, @Nullable Sequence sequence) {
+    long check(RequestContext context, @Nullable Sequence sequence) {
+        Principal principal = context.principal();
         if (sequence == null || !access.isEnforced() || principal.isNode()) {
             return 0;
         }
@@ -43,7 +45,8 @@ final class ProducerAccess {
         }
         String name = sequence.getProducerName();
         boolean isProved = NamedProducers.id(name) == id;
-        access.check(principal, Need.producer(Action.ACTION_PUBLISH, isProved ? name : id + " without its name"));
+        access.check(
+                context, "Publish", Need.producer(Action.ACTION_PUBLISH, isProved ? name : id + " without its name"));
         return 0;
     }
 }

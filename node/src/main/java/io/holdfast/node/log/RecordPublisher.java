@@ -167,7 +167,7 @@ final class RecordPublisher {
         appends.leader(group);
         Sequence sequence = request.hasSequence() ? request.getSequence() : null;
         Terms terms = Terms.NONE
-                .withUser(producers.check(context.principal(), sequence))
+                .withUser(producers.check(context, sequence))
                 .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
                 .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
         long nowMs = System.currentTimeMillis();

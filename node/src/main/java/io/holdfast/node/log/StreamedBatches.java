@@ -51,12 +51,12 @@ final class StreamedBatches {
 
     private CompletableFuture<BatchStored> store(PublishStreamRequest request) {
         TopicPartition partition = request.getPartition();
-        node.access().check(context.principal(), Need.topic(Action.ACTION_PUBLISH, partition.getTopic()));
+        node.access().check(context, "Publish", Need.topic(Action.ACTION_PUBLISH, partition.getTopic()));
         GroupId group = node.state().group(partition);
         ByteBuffer batch = request.getBatch().asReadOnlyByteBuffer();
         Sequence sequence = request.hasSequence() ? request.getSequence() : null;
         Terms terms = Terms.NONE
-                .withUser(producers.check(context.principal(), sequence))
+                .withUser(producers.check(context, sequence))
                 .withAdmitted(context.isCounted())
                 .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
                 .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);

@@ -9,12 +9,15 @@ import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Permission;
 import io.holdfast.v1.ResourceType;
-import java.util.function.Supplier;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which requests a principal is permitted to make, from the users and permissions that this node knows. Nodes have all permissions.
  * A node without connection to the others uses the last permissions it received. Any thread.
+ *
+ * <p>Only {@link #check} and {@link #permits} decide about a request. They write the audit log themselves, so no protocol can forget it.
+ * {@link #may} and {@link #maySee} only choose what a response shows.
  */
 public final class AccessControl {
     private static final String NO_CREDENTIALS =
@@ -22,11 +25,13 @@ public final class AccessControl {
 
     private final ClusterState state;
     private final boolean isEnforced;
+    private final Audit audit;
 
     /** @param isEnforced if false, every principal has all permissions, except to change system topics */
-    public AccessControl(ClusterState state, boolean isEnforced) {
+    public AccessControl(ClusterState state, boolean isEnforced, Audit audit) {
         this.state = state;
         this.isEnforced = isEnforced;
+        this.audit = audit;
     }
 
     /** Whether users and permissions are checked. */
@@ -36,6 +41,43 @@ public final class AccessControl {
 
     /** @param reason one sentence for people */
     public record Decision(boolean isAllowed, String reason) {}
+
+    /**
+     * Decides about a request, or about one of its items. Each refusal and each administrative request goes to the audit log.
+     *
+     * @param call name of the API's call that the request is, or stands for
+     * @throws Refusal if the caller is not known, or lacks a permission
+     */
+    public void check(RequestContext context, String call, List<Need> needs) {
+        try {
+            checkKnown(context.caller());
+            needs.forEach(need -> check(context.principal(), need));
+        } catch (Refusal refusal) {
+            audit.record(context, call, needs, refusal.message());
+            throw refusal;
+        }
+        for (Need need : needs) {
+            if (need.isAdministrative() && !context.audited().contains(need)) {
+                audit.record(context, call, needs, "");
+                return;
+            }
+        }
+    }
+
+    /** See {@link #check(RequestContext, String, List)}. */
+    public void check(RequestContext context, String call, Need need) {
+        check(context, call, List.of(need));
+    }
+
+    /** As {@link #check(RequestContext, String, List)}, for protocols that answer a refusal with a code only. */
+    public boolean permits(RequestContext context, String call, Need need) {
+        try {
+            check(context, call, need);
+            return true;
+        } catch (Refusal refusal) {
+            return false;
+        }
+    }
 
     /** @throws Refusal if the principal lacks the permission */
     public void check(Principal principal, Need need) {
@@ -49,16 +91,6 @@ public final class AccessControl {
                         ? Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, decision.reason)
                         : Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, decision.reason);
             }
-        }
-    }
-
-    /** The reason why a caller lacks a permission; empty if it has it. For protocols that have their own error format. */
-    public String refusal(Supplier<Caller> caller, Need need) {
-        try {
-            check(caller.get().principal(), need);
-            return "";
-        } catch (Refusal refusal) {
-            return refusal.message();
         }
     }
 
@@ -98,7 +130,7 @@ public final class AccessControl {
         return may(principal, new Need(Action.ACTION_DESCRIBE, type, name));
     }
 
-    /** Whether the principal has a permission, or needs none. */
+    /** Whether the principal has a permission, or needs none. Not for refusing a request: it writes no audit line. */
     public boolean may(Principal principal, Need need) {
         return !isEnforced || principal.isNode() || decide(principal, need).isAllowed;
     }

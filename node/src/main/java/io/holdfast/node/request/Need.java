@@ -26,6 +26,14 @@ public record Need(Action action, ResourceType type, String name) {
         return new Need(action, ResourceType.RESOURCE_TYPE_CLUSTER, "");
     }
 
+    /** Whether it changes the cluster. Reading and writing records is not administrative. */
+    public boolean isAdministrative() {
+        return switch (action) {
+            case ACTION_CREATE, ACTION_ALTER, ACTION_DELETE, ACTION_OPERATE -> true;
+            default -> false;
+        };
+    }
+
     /** For messages to people, such as {@code publish to topic 'orders'}. */
     @Override
     public String toString() {

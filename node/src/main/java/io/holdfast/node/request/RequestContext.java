@@ -3,6 +3,7 @@ package io.holdfast.node.request;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * @param isForwarded whether another node has forwarded the request because this one leads the partition. It is not forwarded again
  * @param isCounted whether a gateway has applied the limits of the user and of its memory to the whole request, of which this is a part
  * @param cancelled completes if the caller stops waiting before it has its response
+ * @param audited permissions for which the audit log already has this request as permitted
  */
 public record RequestContext(
         Caller caller,
@@ -22,13 +24,25 @@ public record RequestContext(
         long callerDeadlineNanos,
         boolean isForwarded,
         boolean isCounted,
-        CompletableFuture<Void> cancelled) {
+        CompletableFuture<Void> cancelled,
+        List<Need> audited) {
 
     /** Used if a caller sets no deadline. */
     public static final Duration DEADLINE_DEFAULT = Duration.ofMinutes(1);
 
     /** Longest time for which a request is retried, even if its caller waits longer. */
     private static final Duration RETRIES_MAX = Duration.ofSeconds(10);
+
+    /** The context of a request that has just arrived. */
+    public RequestContext(
+            Caller caller,
+            String from,
+            long callerDeadlineNanos,
+            boolean isForwarded,
+            boolean isCounted,
+            CompletableFuture<Void> cancelled) {
+        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of());
+    }
 
     /** The context of a request that a node makes on its own behalf. */
     public static RequestContext ofNode(int nodeId) {
@@ -47,12 +61,18 @@ public record RequestContext(
 
     /** The same context for a part of the work that can end earlier, such as a stream that is closed. */
     public RequestContext until(CompletableFuture<Void> end) {
-        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, end);
+        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited);
     }
 
     /** The same context with another deadline, which begins now. For one request of a stream. */
     public RequestContext withDeadline(Duration left) {
-        return new RequestContext(caller, from, System.nanoTime() + left.toNanos(), isForwarded, isCounted, cancelled);
+        return new RequestContext(
+                caller, from, System.nanoTime() + left.toNanos(), isForwarded, isCounted, cancelled, audited);
+    }
+
+    /** The same context for the further steps of a request that is in the audit log, so that they add no second line. */
+    public RequestContext auditedFor(List<Need> needs) {
+        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs);
     }
 
     public boolean isCancelled() {

@@ -1,6 +1,5 @@
 package io.holdfast.node.security;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.holdfast.consensus.Refusal;
@@ -10,24 +9,18 @@ import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Operation;
-import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.StreamOperation;
-import io.holdfast.node.security.UserThrottles.UserThrottle;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the permissions for each request before its operation runs, independent of the protocol. The node that receives a request from a
@@ -42,25 +35,22 @@ public final class AccessGuard {
 
     private final AccessTable table = new AccessTable();
     private final AccessControl access;
-    private final AuditLog audit;
-    private final UserThrottles throttles;
+    private final UserRates rates;
     private final Executor executor;
-    private final ScheduledExecutorService timer;
+
     private final Set<OpenCall> open = ConcurrentHashMap.newKeySet();
     private volatile Object checkedUsers;
 
     /** @param timer its tasks only pass their work to the executor */
-    public AccessGuard(
-            AccessControl access,
-            ClusterState state,
-            AuditLog audit,
-            Executor executor,
-            ScheduledExecutorService timer) {
+    public AccessGuard(AccessControl access, ClusterState state, Executor executor, ScheduledExecutorService timer) {
+
         this.access = access;
-        this.audit = audit;
-        this.throttles = new UserThrottles(state);
+        this.rates = new UserRates(
+                new UserThrottles(state),
+                System::nanoTime,
+                (task, nanos) -> timer.schedule(() -> executor.execute(task), nanos, TimeUnit.NANOSECONDS));
         this.executor = executor;
-        this.timer = timer;
+
         this.checkedUsers = state.image().users();
         state.watch(() -> {
             if (checkedUsers != state.image().users()) {
@@ -111,17 +101,11 @@ public final class AccessGuard {
                 return operation.run(context, request);
             }
             List<Need> needs = rule.needs(request);
-            check(context, call, needs);
+            access.check(context, call, needs);
             Supplier<CompletableFuture<R>> run =
-                    () -> waits ? waiting(context, needs, operation, request) : operation.run(context, request);
-            UserThrottle throttle = throttle(context);
-            return throttle == null ? run.get() : slowed(throttle, context, (MessageLite) request, run);
+                    () -> waits ? waiting(context, call, needs, operation, request) : operation.run(context, request);
+            return rates.run(context, one.method(), request, run);
         });
-    }
-
-    /** Null if the user has no limits, or a gateway has applied them. */
-    private @Nullable UserThrottle throttle(RequestContext context) {
-        return context.isCounted() ? null : throttles.of(context.principal());
     }
 
     /** Whether requests of a method have a field {@code wait}. */
@@ -131,8 +115,8 @@ public final class AccessGuard {
     }
 
     private <Q, R> CompletableFuture<R> waiting(
-            RequestContext context, List<Need> needs, Operation<Q, R> operation, Q request) {
-        WaitingRequest<R> waiting = new WaitingRequest<>(context, access, needs);
+            RequestContext context, String call, List<Need> needs, Operation<Q, R> operation, Q request) {
+        WaitingRequest<R> waiting = new WaitingRequest<>(context, access, call, needs);
         open.add(waiting);
         CompletableFuture<R> response;
         try {
@@ -147,81 +131,32 @@ public final class AccessGuard {
         return response;
     }
 
-    /** Delays an operation and its response as the limits of the user require. */
-    private <R> CompletableFuture<R> slowed(
-            UserThrottle throttle,
-            RequestContext context,
-            MessageLite request,
-            Supplier<CompletableFuture<R>> operation) {
-        return after(throttle.received(request.getSerializedSize(), System.nanoTime()), context)
-                .thenCompose(ok -> operation.get())
-                .thenCompose(response -> {
-                    int bytes = ((MessageLite) response).getSerializedSize();
-                    // The operation is done, so its response is sent even if it is late.
-                    long left = Math.max(0, context.callerDeadlineNanos() - System.nanoTime()) / 2;
-                    return pause(Math.min(left, throttle.sent(bytes, System.nanoTime())))
-                            .thenApply(ok -> response);
-                });
+    /** For gateways that apply the limits to whole requests of their protocol. */
+    public UserRates rates() {
+        return rates;
     }
 
     /**
-     * Completes when the limits of the user permit a request of a gateway that counts whole requests. Earlier requests delay it, but not its
-     * own size, so that a client with a timeout succeeds in the end.
+     * Checks the permissions of a call before a gateway translates the request, or answers it without the operation.
      *
-     * @param publishedBytes 0 for a request that writes no records
-     * @param consumes whether the request reads records
+     * @param names a request with the names of the resources
+     * @return the context for the further steps
+     * @throws Refusal if the caller lacks a permission
      */
-    public CompletableFuture<Void> admit(RequestContext context, int publishedBytes, boolean consumes) {
-        UserThrottle throttle = throttles.of(context.principal());
-        Duration wait = throttle == null ? null : throttle.take(publishedBytes, consumes, System.nanoTime());
-        if (wait == null) {
-            return pause(0);
-        }
-        return context.isCancelled()
-                ? CompletableFuture.failedFuture(new CancellationException("the client has gone"))
-                : pause(wait.toNanos()).thenCompose(ok -> admit(context, publishedBytes, consumes));
-    }
-
-    /** Counts the response to a request that {@link #admit} has permitted. */
-    public void answered(Principal principal, int bytes) {
-        UserThrottle throttle = throttles.of(principal);
-        if (throttle != null) {
-            throttle.sent(bytes, System.nanoTime());
-        }
-    }
-
-    private CompletableFuture<Void> after(long nanos, RequestContext context) {
-        if (nanos > context.callerDeadlineNanos() - System.nanoTime()) {
-            return CompletableFuture.failedFuture(Refusal.later(
-                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
-                    "send less, or ask an administrator for higher limits: "
-                            + context.principal().name() + " has exceeded a limit",
-                    Duration.ofNanos(nanos)));
-        }
-        return pause(nanos);
-    }
-
-    private CompletableFuture<Void> pause(long nanos) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        if (nanos == 0) {
-            over.complete(null);
-        } else {
-            timer.schedule(() -> executor.execute(() -> over.complete(null)), nanos, TimeUnit.NANOSECONDS);
-        }
-        return over;
+    public <Q> RequestContext check(RequestContext context, MethodDescriptor<Q, ?> method, Q names) {
+        List<Need> needs = table.rule(method).needs(names);
+        access.check(context, method.getBareMethodName(), needs);
+        return context.auditedFor(needs);
     }
 
     /**
-     * Checks the permissions for a request. Gateways call this for requests that no operation of the API answers.
+     * Checks the permissions for a request that no call of the API stands for.
      *
      * @param call its name, for the audit log
      * @throws Refusal if the caller lacks a permission
      */
     public void check(RequestContext context, String call, List<Need> needs) {
-        audit.recording(context, call, needs, () -> {
-            access.checkKnown(context.caller());
-            needs.forEach(need -> access.check(context.principal(), need));
-        });
+        access.check(context, call, needs);
     }
 
     private <Q, R> ApiService.Streaming<Q, R> guarded(ApiService.Streaming<Q, R> one) {
@@ -232,9 +167,9 @@ public final class AccessGuard {
             if (context.isForwarded()) {
                 return operation.open(context, to);
             }
-            ThrottledStream<Q, R> throttled = new ThrottledStream<>(to, () -> throttle(context), timer, executor);
-            GuardedStream<Q, R> stream =
-                    new GuardedStream<>(context.caller(), access, writes, rule, throttled, open::remove);
+            ThrottledStream<Q, R> throttled = rates.stream(context, one.method(), to);
+            GuardedStream<Q, R> stream = new GuardedStream<>(
+                    context, one.method().getBareMethodName(), access, writes, rule, throttled, open::remove);
             open.add(stream);
             stream.checkAgain();
             StreamOperation<Q, R> allowed =

@@ -3,27 +3,25 @@ package io.holdfast.node.security;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
-import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Audit;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import java.time.Instant;
-import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records who asked for which administrative change, from where, and whether it was permitted: one line of JSON each, to the logger
- * {@code holdfast.audit}, and an event of the cluster. Reading and writing records is not administrative. Any thread.
+ * Records each refused request and each administrative request, with its sender: one line of JSON each, to the logger
+ * {@code holdfast.audit}. Administrative requests are also events of the cluster. Any thread.
  */
-public final class AuditLog {
-    private static final Set<Action> ADMINISTRATIVE =
-            EnumSet.of(Action.ACTION_CREATE, Action.ACTION_ALTER, Action.ACTION_DELETE, Action.ACTION_OPERATE);
+public final class AuditLog implements Audit {
+    /** A request can name very many topics. */
+    private static final int NEEDS_MAX = 20;
 
     /** Longer than each valid name. Clients can send names of several MiB, which the log must not repeat. */
     private static final int CHARACTERS_MAX = 400;
@@ -42,45 +40,57 @@ public final class AuditLog {
         this.events = events;
     }
 
-    /** Runs a check, and records its outcome if the request is administrative. */
-    void recording(RequestContext context, String call, List<Need> needs, Runnable check) {
-        boolean isAdministrative = needs.stream().anyMatch(need -> ADMINISTRATIVE.contains(need.action()));
-        try {
-            check.run();
-        } catch (Refusal refusal) {
-            if (isAdministrative) {
-                write(context, call, needs, refusal.message());
-            }
-            throw refusal;
-        }
-        if (isAdministrative) {
-            write(context, call, needs, "");
-        }
-    }
-
-    private void write(RequestContext context, String call, List<Need> needs, String refusal) {
+    @Override
+    public void record(RequestContext context, String call, List<Need> needs, String refusal) {
         ObjectNode line = json.createObjectNode();
         line.put("time", Instant.now().toString());
         line.put("principal", shortened(context.principal().toString()));
         line.put("from", context.from());
         line.put("call", call);
-        needs.forEach(need -> line.withArray("needs").add(shortened(need.toString())));
+        needs.stream().limit(NEEDS_MAX).forEach(need -> line.withArray("needs").add(shortened(need.toString())));
+        if (needs.size() > NEEDS_MAX) {
+            line.put("furtherNeeds", needs.size() - NEEDS_MAX);
+        }
         line.put("allowed", refusal.isEmpty());
         if (!refusal.isEmpty()) {
             line.put("reason", shortened(refusal));
         }
-        log.info("{}", line);
-        if (events != null) {
+        log.info("{}", printable(line.toString()));
+        if (events != null && needs.stream().anyMatch(Need::isAdministrative)) {
             events.add(event(context, call, needs, refusal.isEmpty()), refusal.isEmpty());
         }
     }
 
     private static String event(RequestContext context, String call, List<Need> needs, boolean isPermitted) {
         Principal principal = context.principal();
-        return shortened((principal.isNode() ? "node " + principal.name() : "user '" + principal.name() + "'") + " at "
-                + context.from()
-                + (isPermitted ? " called " : " was refused ") + call + ": "
-                + needs.stream().map(Need::toString).collect(Collectors.joining(", ")));
+        return shortened(
+                printable((principal.isNode() ? "node " + principal.name() : "user '" + principal.name() + "'") + " at "
+                        + context.from()
+                        + (isPermitted ? " called " : " was refused ") + call + ": "
+                        + needs.stream()
+                                .limit(NEEDS_MAX)
+                                .map(need -> shortened(need.toString()))
+                                .collect(Collectors.joining(", "))));
+    }
+
+    /** Escapes, as JSON does, each character that a terminal or a reader of logs would obey instead of showing it. */
+    private static String printable(String text) {
+        StringBuilder shown = new StringBuilder(text.length());
+        text.codePoints().forEach(point -> {
+            switch (Character.getType(point)) {
+                case Character.CONTROL,
+                        Character.FORMAT,
+                        Character.LINE_SEPARATOR,
+                        Character.PARAGRAPH_SEPARATOR,
+                        Character.SURROGATE -> {
+                    for (char unit : Character.toChars(point)) {
+                        shown.append('\\').append('u').append(HexFormat.of().toHexDigits(unit));
+                    }
+                }
+                default -> shown.appendCodePoint(point);
+            }
+        });
+        return shown.toString();
     }
 
     private static String shortened(String text) {

@@ -4,9 +4,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
+import io.holdfast.node.request.RequestContext;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
  * operation may call it from one thread at a time; checks come on others.
  */
 final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCall {
-    private final Caller caller;
+    private final RequestContext context;
+    private final String call;
     private final AccessControl access;
     private final boolean writes;
     private final AccessTable.Rule<Q> rule;
@@ -34,14 +36,16 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
      * @param onEnd called at least once when the stream has ended
      */
     GuardedStream(
-            Caller caller,
+            RequestContext context,
+            String call,
             AccessControl access,
             boolean writes,
             AccessTable.Rule<Q> rule,
             ServerCallStreamObserver<R> client,
             Consumer<GuardedStream<Q, R>> onEnd) {
         super(client);
-        this.caller = caller;
+        this.context = context;
+        this.call = call;
         this.access = access;
         this.writes = writes;
         this.rule = rule;
@@ -58,11 +62,10 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
             @Override
             public void onNext(Q request) {
                 try {
-                    for (Need need : rule.needs(request)) {
-                        if (!permitted.contains(need)) {
-                            access.check(caller.principal(), need);
-                            permitted.add(need);
-                        }
+                    List<Need> needs = rule.needs(request);
+                    if (!hasEnded() && !permitted.containsAll(needs)) {
+                        access.check(context, call, needs);
+                        permitted.addAll(needs);
                     }
                 } catch (Refusal refusal) {
                     refuse(refusal);
@@ -89,8 +92,8 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
     @Override
     public void checkAgain() {
         try {
-            access.checkKnown(caller);
-            permitted.forEach(need -> access.check(caller.principal(), need));
+            List<Need> needs = List.copyOf(permitted);
+            access.check(context.auditedFor(needs), call, needs);
         } catch (Refusal refusal) {
             refuse(refusal);
         }

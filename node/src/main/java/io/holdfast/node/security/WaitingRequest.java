@@ -14,13 +14,15 @@ import java.util.concurrent.CompletableFuture;
 final class WaitingRequest<R> implements OpenCall {
     private final RequestContext context;
     private final AccessControl access;
+    private final String call;
     private final List<Need> needs;
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     private final CompletableFuture<R> response = new CompletableFuture<>();
 
-    WaitingRequest(RequestContext context, AccessControl access, List<Need> needs) {
+    WaitingRequest(RequestContext context, AccessControl access, String call, List<Need> needs) {
         this.context = context;
         this.access = access;
+        this.call = call;
         this.needs = needs;
         // The context can be that of a connection with very many requests. Unlike other stages, anyOf removes itself
         // from it in the end.
@@ -51,8 +53,7 @@ final class WaitingRequest<R> implements OpenCall {
     @Override
     public void checkAgain() {
         try {
-            access.checkKnown(context.caller());
-            needs.forEach(need -> access.check(context.principal(), need));
+            access.check(context.auditedFor(needs), call, needs);
         } catch (Refusal refusal) {
             // First, so that the operation takes back what it would have sent.
             cancelled.complete(null);

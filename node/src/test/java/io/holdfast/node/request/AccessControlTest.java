@@ -19,7 +19,9 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Permission;
 import io.holdfast.v1.ResourceType;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +29,10 @@ class AccessControlTest {
     private static final Principal ANNA = Principal.ofUser("anna");
 
     private final ClusterState state = new ClusterState("cluster", 1);
-    private final AccessControl access = new AccessControl(state, true);
+    private final List<String> audited = new ArrayList<>();
+    private final Audit audit =
+            (context, call, needs, refusal) -> audited.add(call + (refusal.isEmpty() ? " permitted" : " refused"));
+    private final AccessControl access = new AccessControl(state, true, audit);
     private MetadataImage image = MetadataImage.EMPTY;
     private long index;
 
@@ -52,6 +57,10 @@ class AccessControlTest {
                                 .setResource(resource))));
     }
 
+    private static RequestContext from(Principal principal) {
+        return new RequestContext(Caller.proven(principal), "", 0, false, false, new CompletableFuture<>());
+    }
+
     private boolean may(Action action, String topic) {
         return access.decide(ANNA, Need.topic(action, topic)).isAllowed();
     }
@@ -64,15 +73,30 @@ class AccessControlTest {
     @Test
     void shouldDenyWhatNobodyGranted() {
         assertThat(may(Action.ACTION_DESCRIBE, "orders")).isFalse();
-        assertThatThrownBy(() -> access.check(ANNA, Need.topic(Action.ACTION_PUBLISH, "orders")))
+        assertThatThrownBy(() -> access.check(from(ANNA), "Call", Need.topic(Action.ACTION_PUBLISH, "orders")))
                 .isInstanceOfSatisfying(Refusal.class, refusal -> {
                     assertThat(refusal.reason()).isEqualTo(ErrorReason.ERROR_REASON_PERMISSION_DENIED);
                     assertThat(refusal.message()).contains("user 'anna' may not publish topic 'orders'");
                 });
-        assertThatThrownBy(() -> access.check(Principal.ANONYMOUS, Need.cluster(Action.ACTION_DESCRIBE)))
+        assertThatThrownBy(() -> access.check(from(Principal.ANONYMOUS), "Call", Need.cluster(Action.ACTION_DESCRIBE)))
                 .isInstanceOfSatisfying(
                         Refusal.class,
                         refusal -> assertThat(refusal.reason()).isEqualTo(ErrorReason.ERROR_REASON_UNAUTHENTICATED));
+    }
+
+    @Test
+    void shouldAuditEachRefusalAndEachAdministrativeRequestOnce() throws IOException {
+        grant("anna", Action.ACTION_DELETE, ResourceType.RESOURCE_TYPE_TOPIC, "orders");
+        Need delete = Need.topic(Action.ACTION_DELETE, "orders");
+        Need consume = Need.topic(Action.ACTION_CONSUME, "orders");
+
+        access.check(from(ANNA), "GetTopic", Need.topic(Action.ACTION_DESCRIBE, "orders"));
+        access.check(from(ANNA), "TrimTopic", delete);
+        access.check(from(ANNA).auditedFor(List.of(delete)), "TrimTopic", delete);
+        assertThat(access.permits(from(ANNA).auditedFor(List.of(consume)), "Read", consume))
+                .isFalse();
+
+        assertThat(audited).containsExactly("TrimTopic permitted", "Read refused");
     }
 
     @Test
@@ -123,13 +147,14 @@ class AccessControlTest {
 
     @Test
     void shouldKeepClientsFromSystemTopicsInAnyCase() {
-        AccessControl open = new AccessControl(state, false);
-        assertThatCode(() -> open.check(Principal.ANONYMOUS, Need.topic(Action.ACTION_DELETE, "orders")))
+        AccessControl open = new AccessControl(state, false, audit);
+        assertThatCode(() -> open.check(from(Principal.ANONYMOUS), "Call", Need.topic(Action.ACTION_DELETE, "orders")))
                 .doesNotThrowAnyException();
-        assertThatThrownBy(
-                        () -> open.check(Principal.ANONYMOUS, Need.topic(Action.ACTION_PUBLISH, "__consumer-groups")))
+        assertThatThrownBy(() -> open.check(
+                        from(Principal.ANONYMOUS), "Call", Need.topic(Action.ACTION_PUBLISH, "__consumer-groups")))
                 .hasMessageContaining("is a system topic");
-        assertThatCode(() -> access.check(Principal.ofNode(2), Need.topic(Action.ACTION_PUBLISH, "__consumer-groups")))
+        assertThatCode(() -> access.check(
+                        from(Principal.ofNode(2)), "Call", Need.topic(Action.ACTION_PUBLISH, "__consumer-groups")))
                 .doesNotThrowAnyException();
     }
 }

@@ -64,7 +64,7 @@ class AccessGuardTest {
                         PutUserCommand.newBuilder().setUser(UserRow.newBuilder().setName("anna"))));
         permit(true);
         AccessGuard guard =
-                new AccessGuard(new AccessControl(state, true), state, new AuditLog(null), Runnable::run, timer);
+                new AccessGuard(new AccessControl(state, true, new AuditLog(null)), state, Runnable::run, timer);
         guard.around(new ApiRegistry() {
                     @Override
                     public void add(ApiService service) {

@@ -8,10 +8,12 @@ import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** What a client hears when its stream is refused while requests are in progress. */
@@ -21,8 +23,15 @@ class GuardedStreamTest {
 
     private GuardedStream<String, String> stream(boolean writes) {
         return new GuardedStream<>(
-                Caller.proven(Principal.ofUser("nobody")), // so each check fails
-                new AccessControl(new ClusterState("cluster", 1), true),
+                new RequestContext(
+                        Caller.proven(Principal.ofUser("nobody")),
+                        "",
+                        0,
+                        false,
+                        false,
+                        new CompletableFuture<>()), // so each check fails
+                "Receive",
+                new AccessControl(new ClusterState("cluster", 1), true, new AuditLog(null)),
                 writes,
                 request -> List.of(),
                 client,

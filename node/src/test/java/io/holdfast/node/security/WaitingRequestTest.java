@@ -14,7 +14,7 @@ class WaitingRequestTest {
     private final RequestContext context = RequestContext.ofNode(1).until(connection);
 
     private WaitingRequest<byte[]> request() {
-        return new WaitingRequest<>(context, new AccessControl(null, false), List.of());
+        return new WaitingRequest<>(context, new AccessControl(null, false, new AuditLog(null)), "Poll", List.of());
     }
 
     /** Otherwise, a client that reads for a long time would fill the memory with what it has read. */

@@ -86,8 +86,8 @@ final class Callers {
     }
 
     /** @throws Refusal if the caller lacks a permission */
-    void check(Caller caller, Need need) {
-        access.check(caller.principal(), need);
+    void check(RequestHead head, String call, Need need) {
+        access.check(context(head, of(head)), call, need);
     }
 
     /** The context for a call, with a deadline. */

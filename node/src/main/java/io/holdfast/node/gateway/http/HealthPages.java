@@ -13,6 +13,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -33,21 +34,21 @@ final class HealthPages implements Pages {
     private final Supplier<PrometheusRegistry> figures;
 
     private final Supplier<String> notReady;
-    private final boolean isEncrypted;
+    private final boolean isSecured;
     private final Executor executor;
     private volatile @Nullable Callers callers;
 
-    /** @param isEncrypted whether to refuse the metrics until callers can be checked */
+    /** @param isSecured whether to refuse the metrics until callers can be checked */
     HealthPages(
             SiteCheck sites,
             PrometheusRegistry figures,
             MetricRegistry metrics,
             Supplier<String> notReady,
-            boolean isEncrypted,
+            boolean isSecured,
             Executor executor) {
         this.sites = sites;
         this.notReady = notReady;
-        this.isEncrypted = isEncrypted;
+        this.isSecured = isSecured;
         this.executor = executor;
         this.figures = Suppliers.memoize(() -> {
             DropwizardExports.builder().dropwizardRegistry(metrics).register(figures);
@@ -83,9 +84,12 @@ final class HealthPages implements Pages {
         sites.check(head);
         Callers known = callers;
         if (known != null) {
-            known.check(known.of(head), Need.cluster(Action.ACTION_DESCRIBE));
-        } else if (isEncrypted) {
-            throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, "try again in a moment: the node is starting");
+            known.check(head, "GetMetrics", Need.cluster(Action.ACTION_DESCRIBE));
+        } else if (isSecured) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: the node is starting",
+                    Duration.ofSeconds(1));
         }
     }
 

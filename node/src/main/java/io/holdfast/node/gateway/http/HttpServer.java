@@ -52,7 +52,13 @@ public final class HttpServer implements Closeable {
             Executor executor)
             throws IOException {
         pages = new AllPages(
-                new HealthPages(SiteCheck.of(config), figures, metrics, notReady, tls != null, executor),
+                new HealthPages(
+                        SiteCheck.of(config),
+                        figures,
+                        metrics,
+                        notReady,
+                        config.security().isEnforced(),
+                        executor),
                 new StaticFiles());
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_CHARACTERS_MAX)

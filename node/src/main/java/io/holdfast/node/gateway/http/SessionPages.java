@@ -9,6 +9,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.security.Sessions;
+import io.holdfast.v1.ErrorReason;
 import io.netty.handler.codec.http.cookie.CookieHeaderNames.SameSite;
 import io.netty.handler.codec.http.cookie.DefaultCookie;
 import io.netty.handler.codec.http.cookie.ServerCookieEncoder;
@@ -52,7 +53,10 @@ final class SessionPages implements Pages {
     private Principal who(RequestHead head) {
         try {
             return callers.of(head).principal();
-        } catch (Refusal unknown) {
+        } catch (Refusal refusal) {
+            if (refusal.reason() != ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
+                throw refusal; // temporary, so the user need not log in again
+            }
             return Principal.ANONYMOUS;
         }
     }

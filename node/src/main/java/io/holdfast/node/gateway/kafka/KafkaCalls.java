@@ -208,7 +208,8 @@ final class KafkaCalls {
             case INIT_PRODUCER_ID -> initProducer(from, (InitProducerIdRequestData) request.body());
             case API_VERSIONS -> CompletableFuture.completedFuture(versions(request.isKnown()));
             case SASL_HANDSHAKE ->
-                CompletableFuture.completedFuture(from.sasl().handshake((SaslHandshakeRequestData) request.body()));
+                CompletableFuture.completedFuture(
+                        from.sasl().handshake((SaslHandshakeRequestData) request.body(), version));
             case SASL_AUTHENTICATE ->
                 CompletableFuture.completedFuture(
                         from.sasl().authenticate((SaslAuthenticateRequestData) request.body()));

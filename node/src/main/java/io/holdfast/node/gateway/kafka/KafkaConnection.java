@@ -15,10 +15,11 @@ import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
-import io.holdfast.node.security.AccessGuard;
 import io.holdfast.node.security.UserAuthenticator;
+import io.holdfast.node.security.UserRates;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -33,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +59,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
     private final AccessControl access;
     private final UserConnections.Connection counted;
     private final KafkaFrames frames;
-    private final AccessGuard guard;
+    private final UserRates rates;
     private final Executor inOrder;
     private final KafkaProduce produce;
     private final KafkaShares shares;
@@ -89,7 +91,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
         this.access = node.access();
         this.counted = counted;
         this.frames = new KafkaFrames(channel, memory, this);
-        this.guard = operations.guard();
+        this.rates = operations.guard().rates();
         this.inOrder = MoreExecutors.newSequentialExecutor(node.executor());
         this.order = new RequestOrder(inOrder, closed);
         this.sasl = new KafkaSasl(node.state(), authenticator, this);
@@ -223,6 +225,12 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
 
     private void run(ByteBuf bytes, Answer answer) {
         try {
+            if (sasl.expectsBareMessage()) {
+                byte[] message = ByteBufUtil.getBytes(bytes);
+                bytes.release();
+                answer.response.complete(sasl.authenticateBare(message));
+                return;
+            }
             KafkaRequest request = read(bytes);
             if (BEFORE_LOGIN.contains(request.api())) {
                 run(request, answer);
@@ -236,7 +244,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
             boolean outlivesConnection = request.body() instanceof ProduceRequestData records && records.acks() == 0;
             RequestContext waiting = outlivesConnection ? context.until(new CompletableFuture<>()) : context;
             admitted = admitted.thenCompose(
-                            ok -> guard.admit(waiting, published, request.api().consumes()))
+                            ok -> rates.admit(waiting, published, request.api().consumes()))
                     .handle((ok, failure) -> {
                         if (failure == null) {
                             inOrder.execute(() -> order.begin(
@@ -258,7 +266,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
     private void run(KafkaRequest request, Answer answer) {
         try {
             calls.answer(this, request)
-                    .thenApply(body -> body == null ? null : counted(request.response(body)))
+                    .thenCompose(body -> counted(request, body))
                     .whenComplete((response, failure) -> {
                         if (failure != null) {
                             answer.response.completeExceptionally(failure);
@@ -271,12 +279,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
         }
     }
 
-    private ByteBuf counted(ByteBuf response) {
-        Caller known = caller;
-        if (known != null) {
-            guard.answered(known.principal(), response.readableBytes());
+    /** Completes with the response when the limits of the user permit it. */
+    private CompletableFuture<@Nullable ByteBuf> counted(KafkaRequest request, @Nullable ApiMessage body) {
+        if (body == null) {
+            return CompletableFuture.completedFuture(null);
         }
-        return response;
+        ByteBuf response = request.response(body);
+        return request.api().consumes()
+                ? rates.deliver(context(), KafkaTraffic.recordBytes(body), request.api() == KafkaApi.SHARE_FETCH)
+                        .thenApply(ok -> response)
+                : CompletableFuture.completedFuture(response);
     }
 
     /** Sends what is ready, as far as the client reads it. On the event loop. */

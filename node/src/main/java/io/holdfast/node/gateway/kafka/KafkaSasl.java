@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Ints;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
@@ -10,24 +11,19 @@ import io.holdfast.node.request.Caller;
 import io.holdfast.node.security.UserAuthenticator;
 import io.holdfast.node.security.WrongPasswords;
 import io.holdfast.v1.ErrorReason;
-import java.security.NoSuchAlgorithmException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import javax.security.auth.callback.Callback;
-import javax.security.auth.callback.NameCallback;
 import javax.security.sasl.SaslException;
-import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.security.scram.ScramCredential;
-import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
-import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates the client of a connection by SASL: PLAIN (RFC 4616) or SCRAM (RFC 5802). One thread at a time. */
@@ -40,10 +36,12 @@ final class KafkaSasl {
     private final UserAuthenticator authenticator;
     private final WrongPasswords wrongPasswords;
     private final KafkaConnection connection;
-    /** Null until the client has chosen SCRAM. */
-    private @Nullable SaslServer scram;
-    /** Name of the user whose password SCRAM checks; null before the first message. */
-    private @Nullable String name;
+    /** Null unless the client has chosen SCRAM. */
+    private @Nullable ScramMechanism scram;
+    /** Null unless SCRAM waits for the client's last message. */
+    private @Nullable ScramExchange exchange;
+    /** After a handshake of version 0, the messages of the login come without Kafka's headers. */
+    private boolean expectsBareMessage;
     /** Null if there is no user with this name. */
     private @Nullable UserRow user;
 
@@ -54,36 +52,36 @@ final class KafkaSasl {
         this.connection = connection;
     }
 
-    SaslHandshakeResponseData handshake(SaslHandshakeRequestData request) {
+    SaslHandshakeResponseData handshake(SaslHandshakeRequestData request, short version) {
         SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(MECHANISMS);
         String mechanism = request.mechanism();
         if (!MECHANISMS.contains(mechanism)) {
             return response.setErrorCode(KafkaErrors.UNSUPPORTED_SASL_MECHANISM);
         }
-        name = null;
-        scram = mechanism.equals(PLAIN) ? null : scram(ScramMechanism.forMechanismName(mechanism));
+        exchange = null;
+        scram = mechanism.equals(PLAIN) ? null : ScramMechanism.forMechanismName(mechanism);
+        expectsBareMessage = version == 0;
         return response;
     }
 
-    private SaslServer scram(ScramMechanism mechanism) {
-        try {
-            return new ScramSaslServer(mechanism, Map.of(), questions -> {
-                String name = "";
-                for (Callback question : questions) {
-                    if (question instanceof NameCallback named) {
-                        name = named.getDefaultName();
-                    } else if (question instanceof ScramCredentialCallback credential) {
-                        credential.scramCredential(credential(name, mechanism.mechanismName()));
-                    }
-                }
-            });
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has " + mechanism.mechanismName(), e);
-        }
+    /** Whether the next frame is for {@link #authenticateBare}, and not a request. */
+    boolean expectsBareMessage() {
+        return expectsBareMessage;
+    }
+
+    /**
+     * Returns the answer to a message without headers, with its length.
+     *
+     * @throws Refusal if the login fails. Such an answer has no place for an error, so the connection closes
+     */
+    ByteBuf authenticateBare(byte[] message) {
+        byte[] answer = next(message);
+        expectsBareMessage = exchange != null;
+        return Unpooled.wrappedBuffer(Ints.toByteArray(answer.length), answer);
     }
 
     private ScramCredential credential(String asked, String mechanism) {
-        name = asked;
+
         user = state.image().users().get(asked);
         var stored = authenticator.scramCredential(asked, user, mechanism);
         return new ScramCredential(
@@ -93,39 +91,42 @@ final class KafkaSasl {
                 stored.getIterations());
     }
 
-    /** @throws Refusal if the node cannot check the password now */
+    /** @throws Refusal if the client may succeed later. That closes the connection, so it tries again; after an answer, it gives up */
     SaslAuthenticateResponseData authenticate(SaslAuthenticateRequestData request) {
-        SaslServer exchange = scram;
         try {
-            if (exchange == null) {
-                plain(request.authBytes());
-                return new SaslAuthenticateResponseData();
-            }
-            String claimed = name;
-            if (claimed != null) { // the first message has no password
-                wrongPasswords.check(connection.address(), claimed);
-            }
-            byte[] answer = exchange.evaluateResponse(request.authBytes());
-            if (exchange.isComplete()) {
-                wrongPasswords.right(connection.address(), Objects.requireNonNull(claimed));
-                connection.become(Caller.withPassword(Objects.requireNonNull(user), state));
-            }
-            return new SaslAuthenticateResponseData().setAuthBytes(answer);
+            return new SaslAuthenticateResponseData().setAuthBytes(next(request.authBytes()));
         } catch (Refusal e) {
-            if (e.reason() == ErrorReason.ERROR_REASON_OVERLOADED) {
-                throw e; // closes the connection, so that the client tries again. After an answer, it gives up
+            if (e.reason() != ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
+                throw e;
             }
-            return refused(e.message());
-        } catch (SaslException | SaslAuthenticationException e) {
-            wrongPasswords.wrong(connection.address(), name == null ? "" : name);
-            return refused("check the user and the password");
+            return new SaslAuthenticateResponseData()
+                    .setErrorCode(KafkaErrors.SASL_AUTHENTICATION_FAILED)
+                    .setErrorMessage(e.message());
         }
     }
 
-    private static SaslAuthenticateResponseData refused(String reason) {
-        return new SaslAuthenticateResponseData()
-                .setErrorCode(KafkaErrors.SASL_AUTHENTICATION_FAILED)
-                .setErrorMessage(reason);
+    private byte[] next(byte[] message) {
+        ScramMechanism mechanism = scram;
+        ScramExchange begun = exchange;
+        exchange = null; // a challenge is good for one proof
+        try {
+            if (mechanism == null) {
+                plain(message);
+                return new byte[0];
+            }
+            if (begun == null) {
+                exchange = ScramExchange.begin(mechanism, message, name -> credential(name, mechanism.mechanismName()));
+                return exchange.challenge().toBytes();
+            }
+            wrongPasswords.check(connection.address(), begun.user());
+            byte[] answer = begun.finish(message);
+            wrongPasswords.right(connection.address(), begun.user());
+            connection.become(Caller.withPassword(Objects.requireNonNull(user), state));
+            return answer;
+        } catch (SaslException | SaslAuthenticationException e) {
+            wrongPasswords.wrong(connection.address(), begun == null ? "" : begun.user());
+            throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, "check the user and the password");
+        }
     }
 
     /** An identity that is ignored, the user and the password, with a zero before each of the two. */

@@ -55,8 +55,17 @@ class KafkaConnectionTest {
 
     private KafkaConnection connection(EmbeddedChannel over) {
         NodeContext node = new NodeContext(
-                null, state, null, new AccessControl(state, true), null, null, null, null, Runnable::run, null);
-        AccessGuard guard = new AccessGuard(node.access(), state, new AuditLog(null), Runnable::run, timer);
+                null,
+                state,
+                null,
+                new AccessControl(state, true, new AuditLog(null)),
+                null,
+                null,
+                null,
+                null,
+                Runnable::run,
+                null);
+        AccessGuard guard = new AccessGuard(node.access(), state, Runnable::run, timer);
         return new KafkaConnection(
                 over,
                 node,
@@ -163,7 +172,7 @@ class KafkaConnectionTest {
 
     /** The first answer looks the same for users that do not exist. */
     private String guess() {
-        connection.sasl().handshake(new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-256"));
+        connection.sasl().handshake(new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-256"), (short) 1);
         SaslAuthenticateResponseData first = authenticate("n,,n=anna,r=nonce");
         assertThat(first.errorCode()).isEqualTo(KafkaErrors.NONE);
         String challenge = new String(first.authBytes(), UTF_8);

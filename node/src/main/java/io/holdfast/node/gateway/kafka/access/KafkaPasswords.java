@@ -6,13 +6,14 @@ import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.security.Passwords;
 import io.holdfast.node.security.UserChanges;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.ListUsersRequest;
+import io.holdfast.v1.SecurityServiceGrpc;
+import io.holdfast.v1.UpdateUserRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * for all mechanisms, so that nobody can use the old one any more. Any thread.
  */
 public final class KafkaPasswords {
-    private static final List<Need> NEEDS = List.of(Need.cluster(Action.ACTION_ALTER));
 
     private final NodeContext node;
     private final GatewayOperations operations;
@@ -55,7 +55,9 @@ public final class KafkaPasswords {
             RequestContext context, DescribeUserScramCredentialsRequestData request) {
         DescribeUserScramCredentialsResponseData response = new DescribeUserScramCredentialsResponseData();
         try {
-            operations.guard().check(context, "DescribeUserScramCredentials", NEEDS);
+            operations
+                    .guard()
+                    .check(context, SecurityServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance());
         } catch (Refusal e) {
             return response.setErrorCode(KafkaErrors.ofCluster(e)).setErrorMessage(e.message());
         }
@@ -121,24 +123,17 @@ public final class KafkaPasswords {
                     || change.set.stream().anyMatch(other -> other.mechanism() == one.mechanism());
             change.set.add(one);
         }
-        Refusal refusal = refusal(context);
+
         List<CompletableFuture<AlterUserScramCredentialsResult>> results = new ArrayList<>();
-        changes.forEach((name, change) -> results.add(
-                refusal == null
-                        ? alter(context, name, change)
-                        : CompletableFuture.completedFuture(
-                                result(name, KafkaErrors.ofCluster(refusal), refusal.message()))));
+        changes.forEach((name, change) -> results.add(operations
+                .checked(
+                        context,
+                        SecurityServiceGrpc.getUpdateUserMethod(),
+                        UpdateUserRequest.newBuilder().setName(name).build(),
+                        checked -> alter(checked, name, change))
+                .exceptionally(failure -> result(name, KafkaErrors.ofCluster(failure), KafkaErrors.message(failure)))));
         return GrpcFutures.all(results)
                 .thenApply(all -> new AlterUserScramCredentialsResponseData().setResults(new ArrayList<>(all)));
-    }
-
-    private @Nullable Refusal refusal(RequestContext context) {
-        try {
-            operations.guard().check(context, "AlterUserScramCredentials", NEEDS);
-            return null;
-        } catch (Refusal e) {
-            return e;
-        }
     }
 
     private CompletableFuture<AlterUserScramCredentialsResult> alter(

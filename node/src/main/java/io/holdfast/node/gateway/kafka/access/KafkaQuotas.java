@@ -6,13 +6,12 @@ import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.security.UserChanges;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.UserLimits;
+import io.holdfast.v1.ListUsersRequest;
+import io.holdfast.v1.SecurityServiceGrpc;
+import io.holdfast.v1.UpdateUserRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,13 +26,12 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Shows and changes the rate limits of users as Kafka's quotas. Other quotas, such as those of client ids, do not exist here. Any thread.
  */
 public final class KafkaQuotas {
-    private static final List<Need> NEEDS = List.of(Need.cluster(Action.ACTION_ALTER));
+
     private static final String USER = "user";
     private static final String PUBLISH = "producer_byte_rate";
     private static final String CONSUME = "consumer_byte_rate";
@@ -44,17 +42,17 @@ public final class KafkaQuotas {
 
     private final ClusterState state;
     private final GatewayOperations operations;
-    private final UserChanges users;
 
     public KafkaQuotas(NodeContext node, GatewayOperations operations) {
         this.state = node.state();
         this.operations = operations;
-        this.users = new UserChanges(node);
     }
 
     public DescribeClientQuotasResponseData describe(RequestContext context, DescribeClientQuotasRequestData request) {
         try {
-            operations.guard().check(context, "DescribeClientQuotas", NEEDS);
+            operations
+                    .guard()
+                    .check(context, SecurityServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance());
         } catch (Refusal e) {
             return new DescribeClientQuotasResponseData()
                     .setErrorCode(KafkaErrors.ofCluster(e))
@@ -95,18 +93,20 @@ public final class KafkaQuotas {
 
     public CompletableFuture<AlterClientQuotasResponseData> alter(
             RequestContext context, AlterClientQuotasRequestData request) {
-        Refusal refusal = refusal(context);
+
         Set<List<AlterClientQuotasRequestData.EntityData>> seen = new HashSet<>();
         List<CompletableFuture<AlterClientQuotasResponseData.EntryData>> results = new ArrayList<>();
         for (AlterClientQuotasRequestData.EntryData entry : request.entries()) {
-            CompletableFuture<?> changed;
-            if (refusal != null) {
-                changed = CompletableFuture.failedFuture(refusal);
-            } else if (!seen.add(entry.entity())) {
-                changed = CompletableFuture.failedFuture(Refusal.invalid("name each user once"));
-            } else {
-                changed = alter(context, entry, request.validateOnly());
-            }
+            CompletableFuture<?> changed = operations.checked(
+                    context,
+                    SecurityServiceGrpc.getUpdateUserMethod(),
+                    UpdateUserRequest.getDefaultInstance(),
+                    checked -> {
+                        if (!seen.add(entry.entity())) {
+                            throw Refusal.invalid("name each user once");
+                        }
+                        return alter(checked, entry, request.validateOnly());
+                    });
             results.add(changed.handle((ok, failure) -> new AlterClientQuotasResponseData.EntryData()
                     .setEntity(entry.entity().stream()
                             .map(one -> new AlterClientQuotasResponseData.EntityData()
@@ -120,34 +120,17 @@ public final class KafkaQuotas {
                 .thenApply(all -> new AlterClientQuotasResponseData().setEntries(new ArrayList<>(all)));
     }
 
-    private @Nullable Refusal refusal(RequestContext context) {
-        try {
-            operations.guard().check(context, "AlterClientQuotas", NEEDS);
-            return null;
-        } catch (Refusal e) {
-            return e;
-        }
-    }
-
     private CompletableFuture<?> alter(
             RequestContext context, AlterClientQuotasRequestData.EntryData entry, boolean validatesOnly) {
-        try {
-            String name = user(entry.entity());
-            UserLimits.Builder valid = UserLimits.newBuilder();
-            entry.ops().forEach(change -> apply(change, valid));
-            if (validatesOnly) {
-                return state.image().users().get(name) == null
-                        ? CompletableFuture.failedFuture(noUser(name))
-                        : CompletableFuture.completedFuture(null);
-            }
-            return users.change(context, name, before -> {
-                UserLimits.Builder limits = before.getLimits().toBuilder();
-                entry.ops().forEach(change -> apply(change, limits));
-                return before.toBuilder().setLimits(limits).build();
-            });
-        } catch (Refusal e) {
-            return CompletableFuture.failedFuture(e);
+        UpdateUserRequest.Builder update = UpdateUserRequest.newBuilder().setName(user(entry.entity()));
+        entry.ops().forEach(change -> apply(change, update));
+        if (!validatesOnly) {
+            return operations.call(context, SecurityServiceGrpc.getUpdateUserMethod(), update.build());
         }
+        if (state.image().users().get(update.getName()) == null) {
+            throw noUser(update.getName());
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     private static Refusal noUser(String name) {
@@ -163,14 +146,20 @@ public final class KafkaQuotas {
         return entity.get(0).entityName();
     }
 
-    private static void apply(OpData change, UserLimits.Builder limits) {
-        long perSecond = change.remove() ? 0 : Math.round(change.value());
+    private static void apply(OpData change, UpdateUserRequest.Builder update) {
+        long perSecond = change.remove() ? 0 : (long) change.value();
         if (!change.remove() && (perSecond < 1 || perSecond == Long.MAX_VALUE)) {
             throw Refusal.invalid("use a rate of 1 or more bytes per second for " + change.key());
         }
         switch (change.key()) {
-            case PUBLISH -> limits.setPublishBytesPerSecond(perSecond);
-            case CONSUME -> limits.setConsumeBytesPerSecond(perSecond);
+            case PUBLISH -> {
+                update.getLimitsBuilder().setPublishBytesPerSecond(perSecond);
+                update.getUpdateMaskBuilder().addPaths("publish_bytes_per_second");
+            }
+            case CONSUME -> {
+                update.getLimitsBuilder().setConsumeBytesPerSecond(perSecond);
+                update.getUpdateMaskBuilder().addPaths("consume_bytes_per_second");
+            }
             default ->
                 throw Refusal.invalid("use " + PUBLISH + " or " + CONSUME + ": there is no quota '" + change.key()
                         + "'. 'holdfast user update' has more limits");

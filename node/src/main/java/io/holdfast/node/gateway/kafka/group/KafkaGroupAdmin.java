@@ -140,7 +140,9 @@ public final class KafkaGroupAdmin {
         DeletableGroupResult result = new DeletableGroupResult().setGroupId(group);
         if (members.view(group) != null) {
             try {
-                operations.guard().check(context, "DeleteGroups", List.of(Need.group(Action.ACTION_DELETE, group)));
+                operations
+                        .guard()
+                        .check(context, "DeleteConsumerGroup", List.of(Need.group(Action.ACTION_DELETE, group)));
             } catch (Refusal e) {
                 return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.ofGroupAdmin(e)));
             }
@@ -210,7 +212,8 @@ public final class KafkaGroupAdmin {
     private OffsetDeleteResponseTopic deleteOffsets(
             RequestContext context, OffsetDeleteRequestTopic topic, boolean isRead, List<Place> places) {
         OffsetDeleteResponseTopic answers = new OffsetDeleteResponseTopic().setName(topic.name());
-        boolean maySee = node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.name());
+        boolean maySee =
+                node.access().permits(context, "OffsetDelete", Need.topic(Action.ACTION_DESCRIBE, topic.name()));
         TopicRow row = maySee ? node.state().image().topic(topic.name()) : null;
         for (OffsetDeleteRequestPartition partition : topic.partitions()) {
             int index = partition.partitionIndex();

@@ -7,8 +7,10 @@ import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
@@ -62,7 +64,7 @@ public final class KafkaGroupViews {
     }
 
     private boolean maySee(RequestContext context, String group) {
-        return node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group);
+        return node.access().permits(context, "DescribeConsumerGroup", Need.group(Action.ACTION_DESCRIBE, group));
     }
 
     private static boolean isNotFound(Throwable failure) {

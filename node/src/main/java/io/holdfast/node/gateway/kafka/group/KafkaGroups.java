@@ -1,7 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
 import com.google.common.net.HostAndPort;
-import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.consumer.CoordinatedGroups;
 import io.holdfast.node.consumer.GroupOffsets;
@@ -141,13 +140,10 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     /** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
-    short refusal(RequestContext context, String group) {
-        try {
-            node.access().check(context.principal(), Need.group(Action.ACTION_CONSUME, group));
-            return KafkaErrors.NONE;
-        } catch (Refusal e) {
-            return KafkaErrors.ofGroup(e);
-        }
+    short refusal(RequestContext context, String call, String group) {
+        return node.access().permits(context, call, Need.group(Action.ACTION_CONSUME, group))
+                ? KafkaErrors.NONE
+                : KafkaErrors.GROUP_AUTHORIZATION_FAILED;
     }
 
     public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
@@ -193,7 +189,7 @@ public final class KafkaGroups implements AutoCloseable {
         if (request.groupId().isEmpty()) {
             return CompletableFuture.completedFuture(failed(KafkaErrors.INVALID_GROUP_ID, memberId, version));
         }
-        short refusal = refusal(context, request.groupId());
+        short refusal = refusal(context, "Heartbeat", request.groupId());
         if (refusal == KafkaErrors.NONE && request.sessionTimeoutMs() > SESSION_MS_MAX) {
             refusal = KafkaErrors.INVALID_SESSION_TIMEOUT;
         }
@@ -274,7 +270,7 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     public CompletableFuture<SyncGroupResponseData> sync(RequestContext context, SyncGroupRequestData request) {
-        short refusal = refusal(context, request.groupId());
+        short refusal = refusal(context, "Heartbeat", request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return CompletableFuture.completedFuture(new SyncGroupResponseData().setErrorCode(refusal));
         }
@@ -297,7 +293,7 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     public HeartbeatResponseData heartbeat(RequestContext context, HeartbeatRequestData request) {
-        short refusal = refusal(context, request.groupId());
+        short refusal = refusal(context, "Heartbeat", request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return new HeartbeatResponseData().setErrorCode(refusal);
         }
@@ -311,7 +307,7 @@ public final class KafkaGroups implements AutoCloseable {
 
     public LeaveGroupResponseData leave(RequestContext context, LeaveGroupRequestData request, short version) {
         LeaveGroupResponseData response = new LeaveGroupResponseData();
-        short refusal = refusal(context, request.groupId());
+        short refusal = refusal(context, "LeaveConsumerGroup", request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return response.setErrorCode(refusal);
         }
@@ -335,7 +331,7 @@ public final class KafkaGroups implements AutoCloseable {
 
     /** Whether a member may commit offsets now: the code of the refusal, or {@link KafkaErrors#NONE}. */
     short mayCommit(RequestContext context, OffsetCommitRequestData request) {
-        short refusal = refusal(context, request.groupId());
+        short refusal = refusal(context, "CommitOffsets", request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return refusal;
         }

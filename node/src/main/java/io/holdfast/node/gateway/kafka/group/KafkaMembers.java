@@ -133,7 +133,7 @@ public final class KafkaMembers {
         CompletableFuture<ConsumerGroupHeartbeatResponseData> answer;
         try {
             check(request.groupId(), member, request.instanceId(), request.rackId());
-            node.access().check(context.principal(), Need.group(Action.ACTION_CONSUME, request.groupId()));
+            node.access().check(context, "Heartbeat", Need.group(Action.ACTION_CONSUME, request.groupId()));
             answer = request.memberEpoch() < 0
                     ? leave(request, member)
                     : stay(context, request, new Name(request.groupId(), member), clientId);
@@ -185,7 +185,8 @@ public final class KafkaMembers {
                     .setErrorCode(KafkaErrors.NOT_COORDINATOR));
         }
         if (!said.topics.stream()
-                .allMatch(topic -> node.access().may(context.principal(), Need.topic(Action.ACTION_CONSUME, topic)))) {
+                .allMatch(topic ->
+                        node.access().permits(context, "Heartbeat", Need.topic(Action.ACTION_CONSUME, topic)))) {
             return CompletableFuture.completedFuture(new ConsumerGroupHeartbeatResponseData()
                     .setMemberId(name.member)
                     .setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED));

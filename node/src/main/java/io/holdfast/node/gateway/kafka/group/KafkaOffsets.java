@@ -88,7 +88,7 @@ public final class KafkaOffsets {
         short refusal = known.isEmpty()
                 ? groups.mayCommit(context, request)
                 : known.contains(request.memberId())
-                        ? groups.refusal(context, request.groupId())
+                        ? groups.refusal(context, "CommitOffsets", request.groupId())
                         : KafkaErrors.UNKNOWN_MEMBER_ID;
         if (refusal != KafkaErrors.NONE || committed.isEmpty()) {
             return CompletableFuture.completedFuture(all(committed, refusal));
@@ -156,7 +156,8 @@ public final class KafkaOffsets {
             RequestContext context, OffsetCommitRequestData request, Map<Place, Short> errors) {
         OffsetCommitResponseData response = new OffsetCommitResponseData();
         for (OffsetCommitRequestTopic topic : request.topics()) {
-            boolean mayRead = mayRead(context, topic.name());
+            boolean mayRead =
+                    node.access().permits(context, "CommitOffsets", Need.topic(Action.ACTION_CONSUME, topic.name()));
             TopicRow row = node.state().image().topic(topic.name());
             OffsetCommitResponseTopic answers = new OffsetCommitResponseTopic().setName(topic.name());
             response.topics().add(answers);
@@ -214,7 +215,7 @@ public final class KafkaOffsets {
         OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
         CompletableFuture<Map<Place, Committed>> committed;
         try {
-            short refusal = groups.refusal(context, request.groupId());
+            short refusal = groups.refusal(context, "DescribeConsumerGroup", request.groupId());
             if (refusal != KafkaErrors.NONE) {
                 return CompletableFuture.completedFuture(response.setErrorCode(refusal));
             }

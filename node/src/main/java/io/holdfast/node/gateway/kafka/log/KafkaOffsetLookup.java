@@ -99,7 +99,7 @@ public final class KafkaOffsetLookup {
             RequestContext context, TopicPartition partition, long time, int searchBytes) {
         PartitionReplica replica;
         try {
-            node.access().check(context.principal(), Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
+            node.access().check(context, "LookupOffsets", Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
             replica = LedReplicas.find(node.state(), partition);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);

@@ -87,13 +87,13 @@ public final class KafkaShareGroups {
             RequestContext context, ShareGroupHeartbeatRequestData request, String clientId) {
         ShareGroupHeartbeatResponseData response =
                 new ShareGroupHeartbeatResponseData().setMemberId(request.memberId());
-        if (!node.access().may(context.principal(), Need.group(Action.ACTION_CONSUME, request.groupId()))) {
+        if (!node.access().permits(context, "Poll", Need.group(Action.ACTION_CONSUME, request.groupId()))) {
             return response.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED);
         }
         if (request.subscribedTopicNames() != null
                 && !request.subscribedTopicNames().stream()
                         .allMatch(topic ->
-                                node.access().may(context.principal(), Need.topic(Action.ACTION_CONSUME, topic)))) {
+                                node.access().permits(context, "Poll", Need.topic(Action.ACTION_CONSUME, topic)))) {
             return response.setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
         }
         List<String> subscribed = request.subscribedTopicNames();
@@ -182,7 +182,7 @@ public final class KafkaShareGroups {
 
     private DescribedGroup describe(RequestContext context, String group, boolean operations) {
         DescribedGroup described = new DescribedGroup().setGroupId(group);
-        if (!node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group)) {
+        if (!node.access().permits(context, "DescribeQueueGroup", Need.group(Action.ACTION_DESCRIBE, group))) {
             return described.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED);
         }
         if (!isCoordinatedHere(group)) {

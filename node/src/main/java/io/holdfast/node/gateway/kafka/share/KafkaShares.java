@@ -9,10 +9,11 @@ import io.holdfast.node.gateway.kafka.share.KafkaShareSession.Acknowledgement;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.Delivery;
-import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -156,7 +157,7 @@ public final class KafkaShares {
         TopicRow topic = node.state().image().topic(place.topicId());
         int partition = place.partition();
         if (topic == null
-                || !node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.getName())) {
+                || !node.access().permits(context, "Poll", Need.topic(Action.ACTION_DESCRIBE, topic.getName()))) {
             return KafkaErrors.UNKNOWN_TOPIC_ID;
         }
         if (partition < 0 || partition >= topic.getAssignmentsCount()) {

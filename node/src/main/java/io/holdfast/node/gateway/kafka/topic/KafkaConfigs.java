@@ -77,6 +77,7 @@ public final class KafkaConfigs {
                 version > 0 && request.resourceTypes().isEmpty() ? List.of(TOPIC, BROKER) : request.resourceTypes();
         return permitted(
                         context,
+                        "DescribeCluster",
                         Need.cluster(Action.ACTION_DESCRIBE),
                         () -> types.stream()
                                 .distinct()
@@ -135,18 +136,27 @@ public final class KafkaConfigs {
         return switch (resource.resourceType()) {
             case TOPIC ->
                 topic(context, resource.resourceName()).thenApply(topic -> settings(topic.getConfig(), node.config()));
-            case BROKER -> permitted(context, Need.cluster(Action.ACTION_DESCRIBE), () -> settings(node.config()));
+            case BROKER ->
+                permitted(
+                        context,
+                        "DescribeCluster",
+                        Need.cluster(Action.ACTION_DESCRIBE),
+                        () -> settings(node.config()));
             case GROUP ->
-                permitted(context, Need.group(Action.ACTION_DESCRIBE, resource.resourceName()), KafkaConfigs::ofGroups);
+                permitted(
+                        context,
+                        "DescribeConfigs",
+                        Need.group(Action.ACTION_DESCRIBE, resource.resourceName()),
+                        KafkaConfigs::ofGroups);
             default ->
                 CompletableFuture.failedFuture(Refusal.invalid(
                         "ask for the settings of topics, brokers or groups: others are not available here"));
         };
     }
 
-    private <T> CompletableFuture<T> permitted(RequestContext context, Need need, Supplier<T> result) {
+    private <T> CompletableFuture<T> permitted(RequestContext context, String call, Need need, Supplier<T> result) {
         try {
-            node.access().check(context.principal(), need);
+            node.access().check(context, call, need);
             return CompletableFuture.completedFuture(result.get());
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
@@ -244,15 +254,24 @@ public final class KafkaConfigs {
     private CompletableFuture<AlterConfigsResourceResponse> alter(
             RequestContext context, AlterConfigsResource resource, boolean validateOnly) {
         CompletableFuture<Void> altered = switch (resource.resourceType()) {
-            case TOPIC -> alter(context, resource, validateOnly, ATTEMPTS);
+            case TOPIC ->
+                operations.checked(
+                        context,
+                        TopicServiceGrpc.getUpdateTopicMethod(),
+                        UpdateTopicRequest.newBuilder()
+                                .setName(resource.resourceName())
+                                .build(),
+                        checked -> alter(checked, resource, validateOnly, ATTEMPTS));
             case GROUP ->
-                permitted(context, Need.group(Action.ACTION_ALTER, resource.resourceName()), () -> {
+                permitted(context, "AlterConfigs", Need.group(Action.ACTION_ALTER, resource.resourceName()), () -> {
                     KafkaGroupSettings.check(resource.configs());
                     return null;
                 });
             default ->
-                CompletableFuture.failedFuture(Refusal.invalid(
-                        "change settings of topics only: others are in the configuration of the nodes"));
+                permitted(context, "AlterConfigs", Need.cluster(Action.ACTION_ALTER), () -> {
+                    throw Refusal.invalid(
+                            "change settings of topics only: others are in the configuration of the nodes");
+                });
         };
         return altered.handle((ok, failure) -> {
             AlterConfigsResourceResponse response = new AlterConfigsResourceResponse()
@@ -273,12 +292,7 @@ public final class KafkaConfigs {
         return topic(context, resource.resourceName()).thenCompose(topic -> {
             TopicConfig wanted = KafkaTopicSettings.changed(topic.getConfig(), changes(topic, resource));
             if (validateOnly || wanted.equals(topic.getConfig())) {
-                operations
-                        .guard()
-                        .check(
-                                context,
-                                "IncrementalAlterConfigs",
-                                List.of(Need.topic(Action.ACTION_ALTER, topic.getName())));
+
                 return CompletableFuture.completedFuture(null);
             }
             UpdateTopicRequest update = UpdateTopicRequest.newBuilder()

@@ -9,8 +9,10 @@ import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,9 +134,13 @@ public final class KafkaMetadata {
         return node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic);
     }
 
+    private boolean permits(RequestContext context, String topic) {
+        return node.access().permits(context, "GetTopic", Need.topic(Action.ACTION_DESCRIBE, topic));
+    }
+
     private MetadataResponseTopic topic(RequestContext context, Uuid id) {
         TopicRow known = ids.find(id);
-        return known != null && maySee(context, known.getName())
+        return known != null && permits(context, known.getName())
                 ? topic(known)
                 : new MetadataResponseTopic().setTopicId(id).setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID);
     }
@@ -166,7 +172,7 @@ public final class KafkaMetadata {
         }
         return missing(
                 name,
-                maySee(context, name)
+                permits(context, name)
                         ? KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION
                         : KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
     }

@@ -88,7 +88,7 @@ public final class KafkaReplicas {
         ListPartitionReassignmentsResponseData response =
                 new ListPartitionReassignmentsResponseData().setErrorMessage(null);
         try {
-            node.access().check(context.principal(), Need.cluster(Action.ACTION_DESCRIBE));
+            node.access().check(context, "DescribeCluster", Need.cluster(Action.ACTION_DESCRIBE));
         } catch (Refusal e) {
             return response.setErrorCode(KafkaErrors.ofCluster(e)).setErrorMessage(e.getMessage());
         }

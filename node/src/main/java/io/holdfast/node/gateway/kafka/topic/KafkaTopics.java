@@ -15,7 +15,6 @@ import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.CreateTopicResponse;
 import io.holdfast.v1.DeleteTopicRequest;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -85,7 +84,18 @@ public final class KafkaTopics {
 
     public CompletableFuture<CreateTopicsResponseData> create(RequestContext context, CreateTopicsRequestData request) {
         return GrpcFutures.all(request.topics().stream()
-                        .map(topic -> create(context, topic, request.validateOnly()))
+                        .map(topic -> operations
+                                .checked(
+                                        context,
+                                        TopicServiceGrpc.getCreateTopicMethod(),
+                                        CreateTopicRequest.newBuilder()
+                                                .setName(topic.name())
+                                                .build(),
+                                        checked -> create(checked, topic, request.validateOnly()))
+                                .exceptionally(failure -> new CreatableTopicResult()
+                                        .setName(topic.name())
+                                        .setErrorCode(KafkaErrors.of(failure))
+                                        .setErrorMessage(KafkaErrors.message(failure))))
                         .toList())
                 .thenApply(all -> {
                     CreateTopicsResponseData response = new CreateTopicsResponseData();
@@ -189,7 +199,18 @@ public final class KafkaTopics {
     public CompletableFuture<CreatePartitionsResponseData> addPartitions(
             RequestContext context, CreatePartitionsRequestData request) {
         return GrpcFutures.all(request.topics().stream()
-                        .map(topic -> addPartitions(context, topic, request.validateOnly()))
+                        .map(topic -> operations
+                                .checked(
+                                        context,
+                                        TopicServiceGrpc.getUpdateTopicMethod(),
+                                        UpdateTopicRequest.newBuilder()
+                                                .setName(topic.name())
+                                                .build(),
+                                        checked -> addPartitions(checked, topic, request.validateOnly()))
+                                .exceptionally(failure -> new CreatePartitionsTopicResult()
+                                        .setName(topic.name())
+                                        .setErrorCode(KafkaErrors.of(failure))
+                                        .setErrorMessage(KafkaErrors.message(failure))))
                         .toList())
                 .thenApply(all -> new CreatePartitionsResponseData().setResults(new ArrayList<>(all)));
     }
@@ -197,9 +218,7 @@ public final class KafkaTopics {
     private CompletableFuture<CreatePartitionsTopicResult> addPartitions(
             RequestContext context, CreatePartitionsTopic topic, boolean validateOnly) {
         CreatePartitionsTopicResult result = new CreatePartitionsTopicResult().setName(topic.name());
-        TopicRow row = node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.name())
-                ? node.state().image().topic(topic.name())
-                : null;
+        TopicRow row = node.state().image().topic(topic.name());
         if (row != null && topic.count() <= row.getAssignmentsCount()) {
             return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.INVALID_PARTITIONS)
                     .setErrorMessage("use a number above " + row.getAssignmentsCount()
@@ -249,22 +268,28 @@ public final class KafkaTopics {
                 .build();
         DeleteRecordsPartitionResult result =
                 new DeleteRecordsPartitionResult().setPartitionIndex(asked.partitionIndex());
-        CompletableFuture<Long> before = KafkaOffsetLookup.end(operations, context, partition)
-                .thenApply(end -> {
-                    if (asked.offset() > end) {
-                        throw Refusal.of(
-                                ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
-                                "use an offset up to " + end + ", which is the end of the partition");
-                    }
-                    return asked.offset() == ALL_RECORDS ? end : asked.offset();
-                });
-        return before.thenCompose(offset -> operations.call(
+        TrimTopicRequest trim =
+                TrimTopicRequest.newBuilder().setPartition(partition).build();
+        return operations
+                .checked(
                         context,
                         TopicServiceGrpc.getTrimTopicMethod(),
-                        TrimTopicRequest.newBuilder()
-                                .setPartition(partition)
-                                .setBeforeOffset(offset)
-                                .build()))
+                        trim,
+                        checked -> KafkaOffsetLookup.end(operations, checked, partition)
+                                .thenCompose(end -> {
+                                    if (asked.offset() > end) {
+                                        throw Refusal.of(
+                                                ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                                                "use an offset up to " + end + ", which is the end of the partition");
+                                    }
+                                    return operations.call(
+                                            checked,
+                                            TopicServiceGrpc.getTrimTopicMethod(),
+                                            trim.toBuilder()
+                                                    .setBeforeOffset(
+                                                            asked.offset() == ALL_RECORDS ? end : asked.offset())
+                                                    .build());
+                                }))
                 .handle((ok, failure) -> failure == null
                         ? result.setLowWatermark(ok.getLogStartOffset())
                         : result.setLowWatermark(-1).setErrorCode(KafkaErrors.of(failure)));

@@ -1,0 +1,70 @@
+package io.holdfast.node.security;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import io.holdfast.v1.ListScheduledResponse;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PeekQueueGroupResponse;
+import io.holdfast.v1.PollResponse;
+import io.holdfast.v1.PublishBatchesRequest;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishStreamRequest;
+import io.holdfast.v1.QueueGroupServiceGrpc;
+import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.ReadStreamResponse;
+import io.holdfast.v1.ReceiveResponse;
+import io.holdfast.v1.RestoreBatchesRequest;
+import io.holdfast.v1.ScheduleServiceGrpc;
+import java.util.Set;
+
+/** Which messages of the API count for the byte rates of a user: those with records, however small they are. */
+final class RecordTraffic {
+    private static final Set<MethodDescriptor<?, ?>> CONSUMING = Set.of(
+            LogServiceGrpc.getReadMethod(),
+            LogServiceGrpc.getReadStreamMethod(),
+            QueueServiceGrpc.getPollMethod(),
+            QueueServiceGrpc.getReceiveMethod(),
+            QueueGroupServiceGrpc.getPeekQueueGroupMethod(),
+            ScheduleServiceGrpc.getListScheduledMethod());
+
+    private RecordTraffic() {}
+
+    /** Whether responses of a call can have records. */
+    static boolean consumes(MethodDescriptor<?, ?> method) {
+        return CONSUMING.contains(method);
+    }
+
+    /** Whether the records in the response to a call are leased, so that dropping it would cost them a delivery. */
+    static boolean leases(MethodDescriptor<?, ?> method) {
+        return method.equals(QueueServiceGrpc.getPollMethod());
+    }
+
+    static int publishedBytes(Object request) {
+        boolean hasRecords = request instanceof PublishRequest
+                || request instanceof PublishStreamRequest
+                || request instanceof PublishBatchesRequest
+                || request instanceof RestoreBatchesRequest;
+        return hasRecords ? ((MessageLite) request).getSerializedSize() : 0;
+    }
+
+    static int consumedBytes(Object response) {
+        return hasRecords(response) ? ((MessageLite) response).getSerializedSize() : 0;
+    }
+
+    private static boolean hasRecords(Object response) {
+        if (response instanceof ReadResponse read) {
+            return read.getRecordsCount() > 0 || !read.getBatches().isEmpty();
+        }
+        if (response instanceof PollResponse poll) {
+            return poll.getDeliveriesCount() > 0;
+        }
+        if (response instanceof ReadStreamResponse stream) {
+            return hasRecords(stream.getResponse());
+        }
+        if (response instanceof ReceiveResponse stream) {
+            return hasRecords(stream.getPoll());
+        }
+        return response instanceof PeekQueueGroupResponse || response instanceof ListScheduledResponse;
+    }
+}
