@@ -39,10 +39,10 @@ class CompactionIT extends HealthyCluster {
                 cluster, client, "deleted", Compaction.builder().keepTombstones(Duration.ofSeconds(2)));
         records.produce(800, new Random(3), true);
         records.deleteOne();
+        records.produce(1, new Random(3), false); // the last record of a log stays
 
         records.awaitEverywhere(false);
 
-        // A reader at the end learns that there are no more records, although the last record was removed.
         try (GroupConsumer consumer = client.newGroupConsumer(GroupConsumerSettings.of("readers", "deleted"))) {
             TestCluster.await("no lag", PATIENCE, () -> {
                 consumer.poll(Duration.ofMillis(100));
@@ -127,8 +127,10 @@ class CompactionIT extends HealthyCluster {
         CommandLineRun.run(0, "produce", "forgetful", lines.toString(), "--key-separator", "=", "-a", address);
         CommandLineRun.run(
                 0, "produce", "forgetful", Files.writeString(lines, "a\n").toString(), "--delete", "-a", address);
+        Files.writeString(lines, "c=3\n"); // the last record of a log stays
+        CommandLineRun.run(0, "produce", "forgetful", lines.toString(), "--key-separator", "=", "-a", address);
         TestCluster.await(
-                "only what was not deleted", PATIENCE, () -> forgetful.read(1).equals(List.of("1 b 2")));
+                "only what was not deleted", PATIENCE, () -> forgetful.read(1).equals(List.of("1 b 2", "3 c 3")));
         CommandLineRun.run(0, "backup", "create", folder.toString(), "-a", address);
         CommandLineRun.run(
                 1, "backup", "create", folder.toString(), "-a", address); // what was deleted since may be gone

@@ -197,7 +197,7 @@ class KafkaClientsIT extends KafkaCluster {
         }
     }
 
-    /** Compaction removes the last records of this topic. A consumer gets past them. */
+    /** The last record is a tombstone that has expired. It stays, since some consumers fail on a batch without records. */
     @Test
     void shouldReachTheEndOfACompactedTopic() throws Exception {
         client.topics()
@@ -213,24 +213,22 @@ class KafkaClientsIT extends KafkaCluster {
                                         .build())
                                 .build());
         try (KafkaProducer<String, String> producer = producer(Map.of())) {
-            for (String value : new String[] {"once", null}) {
+            for (String value : new String[] {"once", null, null}) {
                 producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>("forgotten", "key", value))
                         .get();
             }
         }
         TestCluster.await("compaction", TestCluster.PATIENCE, () -> {
             try (Reader reader = client.newReader(ReaderSettings.of("forgotten"))) {
-                return !reader.iterator().hasNext();
+                return reader.iterator().next().offset() == 2;
             }
         });
         TopicPartition partition = new TopicPartition("forgotten", 0);
         try (KafkaConsumer<String, String> consumer = consumer(Map.of())) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
-            TestCluster.await("the end", TestCluster.PATIENCE, () -> {
-                assertThat(consumer.poll(POLL)).isEmpty();
-                return consumer.position(partition) == 2;
-            });
+            assertThat(poll(consumer, 1)).containsOnlyNulls();
+            assertThat(consumer.position(partition)).isEqualTo(3);
         }
     }
 

@@ -27,7 +27,7 @@ final class CompactionDue {
     static boolean isWorthALook(PartitionReplica replica, Compaction config, long nowMs) {
         CompactionState state = replica.compaction().state();
         return state.getCompactedTo() < replica.highWatermark()
-                || Compactions.tombstonesMayGoTo(state, nowMs, keepMs(config)) > state.getTombstonesGoneTo();
+                || tombstonesMayGoTo(replica, config, nowMs) > state.getTombstonesGoneTo();
     }
 
     /**
@@ -46,10 +46,16 @@ final class CompactionDue {
         long bound = Math.min(unsettled, old);
         long to = Math.max(dirtyFrom, bound);
         long tombstones =
-                tombstonesStay ? 0 : Math.min(bound, Compactions.tombstonesMayGoTo(state, nowMs, keepMs(config)));
+                tombstonesStay ? 0 : Math.min(bound, tombstonesMayGoTo(replica, config, nowMs));
         boolean due = tombstones > Math.max(start, state.getTombstonesGoneTo())
                 || isDirty(replica, config, dirtyFrom, to, nowMs);
         return due ? new Scope(start, state.getCompactedTo(), to, tombstones) : null;
+    }
+
+    /** The last record of a log stays, so that every reader reaches the end by a record. */
+    private static long tombstonesMayGoTo(PartitionReplica replica, Compaction config, long nowMs) {
+        long expired = Compactions.tombstonesMayGoTo(replica.compaction().state(), nowMs, keepMs(config));
+        return Math.min(expired, Math.max(0, replica.highWatermark() - 1));
     }
 
     private static boolean isDirty(PartitionReplica replica, Compaction config, long from, long to, long nowMs)

@@ -45,6 +45,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  */
 public final class KafkaFetch {
     private static final short TOPICS_HAVE_IDS = 13;
+    /** kafka-python 2.0 asks in an older version, and fails if a partition's only batch has no records. */
+    private static final short TAKES_EMPTY_BATCH = 5;
     /** Stands for the name if there is no topic with an id. No topic is called that. */
     private static final String UNKNOWN_TOPIC = "";
 
@@ -76,11 +78,8 @@ public final class KafkaFetch {
                 topic.setTopic(known == null ? UNKNOWN_TOPIC : known.getName());
             }
         }
-        return fetch(context, request);
-    }
-
-    private CompletableFuture<FetchResponseData> fetch(RequestContext context, FetchRequestData request) {
-        return read(context, request).thenCompose(first -> {
+        boolean takesEmpty = version >= TAKES_EMPTY_BATCH;
+        return read(context, request, takesEmpty).thenCompose(first -> {
             boolean hasSomething = first.responses().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .anyMatch(one -> one.errorCode() != KafkaErrors.NONE || size(one) > 0);
@@ -89,7 +88,7 @@ public final class KafkaFetch {
                             || request.minBytes() <= 0
                             || request.topics().isEmpty()
                     ? CompletableFuture.completedFuture(first)
-                    : untilReadable(request).thenCompose(ok -> read(context, request));
+                    : untilReadable(request).thenCompose(ok -> read(context, request, takesEmpty));
         });
     }
 
@@ -121,7 +120,7 @@ public final class KafkaFetch {
         });
     }
 
-    private CompletableFuture<FetchResponseData> read(RequestContext context, FetchRequestData request) {
+    private CompletableFuture<FetchResponseData> read(RequestContext context, FetchRequestData request, boolean takesEmpty) {
         AtomicInteger left = new AtomicInteger(Math.min(request.maxBytes(), RESPONSE_BYTES_MAX));
         FetchResponseData response = new FetchResponseData();
         CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
@@ -131,7 +130,7 @@ public final class KafkaFetch {
             response.responses().add(answers);
             for (FetchPartition one : topic.partitions()) {
                 // One after the other: what is left for the next depends on the ones before.
-                done = done.thenCompose(ok -> read(context, topic.topic(), one, left))
+                done = done.thenCompose(ok -> read(context, topic.topic(), one, left, takesEmpty))
                         .thenApply(answers.partitions()::add);
             }
         }
@@ -139,7 +138,7 @@ public final class KafkaFetch {
     }
 
     private CompletableFuture<PartitionData> read(
-            RequestContext context, String topic, FetchPartition asked, AtomicInteger left) {
+            RequestContext context, String topic, FetchPartition asked, AtomicInteger left, boolean takesEmpty) {
         PartitionData answer = new PartitionData()
                 .setPartitionIndex(asked.partition())
                 .setHighWatermark(-1)
@@ -162,17 +161,22 @@ public final class KafkaFetch {
             return read(context, partition, replica, offset, bytesMax)
                     .thenApply(found -> {
                         left.addAndGet(-found.getBatches().size());
-                        return withOffsets(answer, replica)
-                                .setRecords(
-                                        found.getBatches().isEmpty() && found.getNextOffset() > offset
-                                                ? nothing(offset, found.getNextOffset())
-                                                : MemoryRecords.readableRecords(
-                                                        found.getBatches().asReadOnlyByteBuffer()));
+                        if (found.getBatches().isEmpty() && !takesEmpty) {
+                            asked.setFetchOffset(found.getNextOffset()); // the fetch waits for a record from there on
+                            return withOffsets(answer, replica);
+                        }
+                        return withOffsets(answer, replica).setRecords(records(offset, found));
                     })
                     .exceptionally(failure -> answer.setErrorCode(KafkaErrors.ofRead(failure)));
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.ofRead(e)));
         }
+    }
+
+    private static MemoryRecords records(long offset, ReadResponse found) {
+        return found.getBatches().isEmpty() && found.getNextOffset() > offset
+                ? nothing(offset, found.getNextOffset())
+                : MemoryRecords.readableRecords(found.getBatches().asReadOnlyByteBuffer());
     }
 
     private static PartitionData withOffsets(PartitionData answer, PartitionReplica replica) {
