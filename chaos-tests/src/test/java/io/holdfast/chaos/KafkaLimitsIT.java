@@ -3,6 +3,8 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Position;
+import io.holdfast.client.Reader;
+import io.holdfast.client.ReaderSettings;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.DescribeProducerRequest;
 import io.holdfast.v1.LogServiceGrpc;
@@ -14,6 +16,8 @@ import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
@@ -251,14 +257,18 @@ class KafkaLimitsIT extends KafkaCluster {
     private static Errors produceError(String topic, ByteBuffer batch) throws IOException {
         try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
             socket.send(VERSION, produceRequest(topic, batch));
-            return Errors.forCode(socket.receive(VERSION, new ProduceResponseData())
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .get(0)
-                    .errorCode());
+            return produceError(socket);
         }
+    }
+
+    private static Errors produceError(KafkaSocket socket) throws IOException {
+        return Errors.forCode(socket.receive(VERSION, new ProduceResponseData())
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0)
+                .errorCode());
     }
 
     /** franz-go and sarama fill a request with all batches that wait, up to Kafka's limit. */
@@ -290,6 +300,71 @@ class KafkaLimitsIT extends KafkaCluster {
             }
         }
         assertThat(client.topics().offsets("burst", Position.latest())).containsOnly(2L);
+    }
+
+    /** kafkajs goes on with its sequence, whatever the error says. */
+    @Test
+    void shouldResumeAnUnknownProducerButNotBehindARefusedBatch() throws Exception {
+        client.topics().create("resumed", 1, 1);
+        ByteBuffer damaged = idempotent(7).put(RecordBatch.HEADER_BYTES, (byte) 100);
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, produceRequest("resumed", damaged), produceRequest("resumed", idempotent(8)));
+            assertThat(produceError(socket)).isEqualTo(Errors.CORRUPT_MESSAGE);
+            assertThat(produceError(socket)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+
+            socket.send(VERSION, produceRequest("resumed", idempotent(7)), produceRequest("resumed", idempotent(8)));
+            assertThat(produceError(socket)).isEqualTo(Errors.NONE);
+            assertThat(produceError(socket)).isEqualTo(Errors.NONE);
+        }
+        assertThat(client.topics().offsets("resumed", Position.latest())).containsExactly(2L);
+    }
+
+    @Test
+    void shouldAskForAllBatchesAgainThatFollowATemporaryRefusal() throws Exception {
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, produceRequest("late", idempotent(0)));
+            assertThat(produceError(socket)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            client.topics().create("late", 1, 1);
+
+            socket.send(VERSION, produceRequest("late", idempotent(1)));
+            assertThat(produceError(socket)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+
+            socket.send(VERSION, produceRequest("late", idempotent(0)), produceRequest("late", idempotent(1)));
+            assertThat(produceError(socket)).isEqualTo(Errors.NONE);
+            assertThat(produceError(socket)).isEqualTo(Errors.NONE);
+        }
+    }
+
+    private static ByteBuffer idempotent(int sequence) {
+        ByteBuffer batch = batch();
+        RecordBatch.assign(batch, 77, 0, sequence);
+        return batch;
+    }
+
+    /** Kafka's limits count compressed bytes, and do not count headers. */
+    @Test
+    void shouldStoreASmallBatchOfManyLargeRecordsOnceAndInOrder() throws Exception {
+        client.topics().create("packed", 1, 1);
+        Header[] headers =
+                Collections.nCopies(20, new RecordHeader("h", new byte[0])).toArray(Header[]::new);
+        SimpleRecord[] records = new SimpleRecord[5000];
+        Arrays.setAll(records, i -> new SimpleRecord(1, null, new byte[i == 9 ? 3_000_000 : i], headers));
+        ByteBuffer batch = MemoryRecords.withIdempotentRecords(
+                        Compression.zstd().build(), 78, (short) 0, 0, records)
+                .buffer();
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, produceRequest("packed", batch), produceRequest("packed", batch));
+            assertThat(produceError(socket)).isEqualTo(Errors.NONE);
+            assertThat(produceError(socket)).isEqualTo(Errors.NONE);
+        }
+        List<Integer> sizes = new ArrayList<>();
+        try (Reader reader = client.newReader(ReaderSettings.of("packed"))) {
+            reader.forEach(record -> sizes.add(record.value().length));
+        }
+        assertThat(sizes)
+                .isEqualTo(Arrays.stream(records)
+                        .map(one -> one.value().remaining())
+                        .toList());
     }
 
     /** Each lookup by time reads at least one batch. */

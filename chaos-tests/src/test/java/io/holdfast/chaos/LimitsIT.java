@@ -53,7 +53,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Limits count the memory that decoded records need, not their compressed size. */
+/** Limits count the bytes that a client sends, and the memory that decoded records need. */
 class LimitsIT {
     private static final int RECORD_MAX = 1 << 20;
     private static final int BATCH_MAX = 2 << 20;
@@ -73,14 +73,22 @@ class LimitsIT {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void shouldRefuseABatchByItsSizeWithoutCompression(Compression compression) {
+    void shouldLimitABatchByItsSizeAsItIsSent(Compression compression) {
         byte[] half = new byte[BATCH_MAX / 2 - 100];
         assertThat(append(batch(compression, List.of(), half, half)).hasStored())
                 .isTrue();
-        assertTooLarge(append(batch(compression, List.of(), half, half, new byte[200])));
         assertThat(append(batch(compression, List.of(), new byte[RECORD_MAX])).hasStored())
                 .isTrue();
-        assertTooLarge(append(batch(compression, List.of(), new byte[RECORD_MAX + 1])));
+        for (ByteBuffer larger : List.of(
+                batch(compression, List.of(), half, half, new byte[200]),
+                batch(compression, List.of(), new byte[RECORD_MAX + 1]))) {
+            if (compression == Compression.NONE) {
+                assertTooLarge(append(larger));
+            } else {
+                assertThat(append(larger).hasStored()).isTrue();
+            }
+        }
+        assertTooLarge(append(batch(compression, List.of(), new byte[4 << 20]))); // more than a read returns
     }
 
     @Test

@@ -17,7 +17,7 @@ final class PlainRecords implements AutoCloseable {
     static final int RECORD_BYTES_MIN = 7;
 
     private static final int MEMORY_BYTES = 256 << 10;
-    private static final int GROWTH = 8;
+    private static final int GROWTH = 4;
     /** Arrays to decompress into. Decoded records are copies, so an array can be reused at once. */
     private static final BlockingQueue<byte[]> MEMORY =
             new ArrayBlockingQueue<>(2 * Runtime.getRuntime().availableProcessors());
@@ -91,15 +91,16 @@ final class PlainRecords implements AutoCloseable {
     /**
      * Checks that the records match the header and their own lengths.
      *
+     * @param headersMax limit for all records together
      * @return bytes of the largest record, as {@link LogRecord#sizeInBytes} counts them
      */
-    int check() throws InvalidBatchException {
+    int check(int headersMax) throws InvalidBatchException {
         if ((long) count * RECORD_BYTES_MIN > body.remaining()) {
             throw new InvalidBatchException(count + " records do not fit " + body.remaining() + " bytes");
         }
         ByteBuffer in = body.duplicate();
         int delta = -1;
-        int headers = 0;
+        long headers = 0;
         int largest = 0;
         for (int i = 0; i < count; i++) {
             int length = Varints.readInt(in);
@@ -118,11 +119,11 @@ final class PlainRecords implements AutoCloseable {
             delta = offsetDelta;
             int size = skipField(in, true) + skipField(in, true);
             int headerCount = Varints.readInt(in);
-            headers += Math.max(0, Math.min(headerCount, RecordBatch.HEADERS_MAX + 1));
+            headers += headerCount;
             if (headerCount < 0) {
                 throw new InvalidBatchException("record " + i + " says " + headerCount + " headers");
             }
-            if (headers > RecordBatch.HEADERS_MAX) {
+            if (headers > headersMax || headerCount > RecordBatch.HEADERS_MAX) {
                 throw new BatchTooLargeException("the records have more than " + RecordBatch.HEADERS_MAX + " headers");
             }
             for (int h = 0; h < headerCount; h++) {

@@ -57,7 +57,7 @@ public final class RecordBatch {
      * Limit of the headers of all records together. Each header is up to three objects, so a limit of bytes would not limit their memory.
      */
     public static final int HEADERS_MAX = 1 << 16;
-    /** Nodes accept no larger batch, including its header, whatever their settings. Larger ones are not decoded. */
+    /** Nodes store no larger batch, including its header, whatever their settings. Larger ones are not decoded. */
     public static final int PLAIN_BYTES_MAX = 32 << 20;
 
     private static final int OFFSETS_MAX = PLAIN_BYTES_MAX / PlainRecords.RECORD_BYTES_MIN;
@@ -222,11 +222,11 @@ public final class RecordBatch {
      */
     public int verifyRecords(int plainBytesMax) throws InvalidBatchException {
         try (PlainRecords records = plain(plainBytesMax)) {
-            return records.check();
+            return records.check(HEADERS_MAX);
         }
     }
 
-    private PlainRecords plain(int plainBytesMax) throws InvalidBatchException {
+    PlainRecords plain(int plainBytesMax) throws InvalidBatchException {
         ByteBuffer body = bytes.duplicate();
         body.position(HEADER_BYTES);
         return PlainRecords.of(this, body, plainBytesMax);
@@ -262,7 +262,7 @@ public final class RecordBatch {
      */
     public void forEach(int plainBytesMax, Visitor visitor) throws InvalidBatchException {
         try (PlainRecords records = plain(plainBytesMax)) {
-            records.check();
+            records.check(HEADERS_MAX);
             records.forEach(visitor);
         }
     }

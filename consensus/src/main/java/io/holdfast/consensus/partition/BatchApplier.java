@@ -79,7 +79,10 @@ final class BatchApplier {
             case DUPLICATE_OFFSET_UNKNOWN -> refused(BatchResult.BATCH_RESULT_DUPLICATE_OFFSET_UNKNOWN, 0);
             case FENCED -> refused(BatchResult.BATCH_RESULT_FENCED, decision.expected());
             case GAP -> refused(BatchResult.BATCH_RESULT_GAP, decision.expected());
-            case UNKNOWN_PRODUCER -> refused(BatchResult.BATCH_RESULT_UNKNOWN_PRODUCER, 0);
+            case UNKNOWN_PRODUCER ->
+                batch.getMayResume()
+                        ? admitNew(batch, 0, endOfLog, nowMs)
+                        : refused(BatchResult.BATCH_RESULT_UNKNOWN_PRODUCER, 0);
             case FOREIGN -> refused(BatchResult.BATCH_RESULT_FOREIGN_PRODUCER, 0);
         };
     }

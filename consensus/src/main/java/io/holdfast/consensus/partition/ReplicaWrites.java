@@ -12,6 +12,7 @@ import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -70,9 +71,14 @@ public final class ReplicaWrites {
      * call activates it first; the caller should choose the replica that will lead.
      */
     public CompletableFuture<AppendResult> append(BatchAppend batch) {
+        return append(List.of(batch));
+    }
+
+    /** Appends the parts of a batch as if they were one. Together they must not be larger than a batch may be. */
+    public CompletableFuture<AppendResult> append(List<BatchAppend> parts) {
         replica.use();
         boolean isLeader = replica.group().isLeader();
-        int bytes = batch.terms().isPaid() ? 0 : batch.bytes().remaining();
+        int bytes = parts.get(0).terms().isPaid() ? 0 : BatchAppend.bytes(parts);
         try {
             limits.checkRoom();
             if (!isLeader && replica.isSettled()) {
@@ -84,7 +90,7 @@ public final class ReplicaWrites {
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<AppendResult> result = entries.append(batch);
+        CompletableFuture<AppendResult> result = entries.append(parts);
         if (bytes > 0 && result.isCompletedExceptionally()) {
             limits.giveBack(bytes);
         }

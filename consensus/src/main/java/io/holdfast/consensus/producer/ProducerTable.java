@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * only the apply thread changes it, and checkpoints store it. Not thread-safe.
  *
  * <p>It differs from Kafka in two points. If the first records of a batch are already stored, the remaining ones are appended, so that
- * clients may divide their records into other batches when they retry. An unknown producer must start at sequence 0. A producer becomes
- * unknown only by a replicated eviction, so its sequence is never guessed.
+ * clients may divide their records into other batches when they retry. An unknown producer must start at sequence 0, unless its
+ * batch says that it may resume. A producer becomes unknown only by a replicated eviction, so its sequence is never guessed.
  */
 public final class ProducerTable implements ReplicatedTable {
     public static final TableType<ProducerTable> TYPE = new TableType<>(1, ProducerTable::load);
@@ -73,6 +73,9 @@ public final class ProducerTable implements ReplicatedTable {
         /** Who sent the first batch; 0 if not known. Nobody else can continue the producer, or fence it. */
         long user;
 
+        /** The first sequence that was stored in this epoch. */
+        long resumedAt;
+
         long nextSequence;
         long lastMs;
         final Deque<ProducerBatch> recent = new ArrayDeque<>();
@@ -105,7 +108,7 @@ public final class ProducerTable implements ReplicatedTable {
         if (firstSequence == next) {
             return Decision.of(Verdict.APPEND, 0);
         }
-        if (firstSequence > next) {
+        if (firstSequence > next || firstSequence < state.resumedAt) {
             return Decision.of(Verdict.GAP, next);
         }
         long end = firstSequence + count;
@@ -137,7 +140,8 @@ public final class ProducerTable implements ReplicatedTable {
             @Nullable Long dueMs,
             long nowMs) {
         State state = states.computeIfAbsent(producerId, id -> new State());
-        if (epoch != state.epoch) {
+        if (epoch != state.epoch || state.recent.isEmpty()) {
+            state.resumedAt = firstSequence;
             state.epoch = epoch;
             state.recent.clear();
         }
@@ -224,6 +228,7 @@ public final class ProducerTable implements ReplicatedTable {
         return ProducerRow.newBuilder()
                 .setEpoch(state.epoch)
                 .setUser(state.user)
+                .setResumedAt(state.resumedAt)
                 .setNextSequence(state.nextSequence)
                 .setLastMs(state.lastMs)
                 .addAllRecent(state.recent)
@@ -246,6 +251,7 @@ public final class ProducerTable implements ReplicatedTable {
         State state = new State();
         state.epoch = row.getEpoch();
         state.user = row.getUser();
+        state.resumedAt = row.getResumedAt();
         state.nextSequence = row.getNextSequence();
         state.lastMs = row.getLastMs();
         state.recent.addAll(row.getRecentList());

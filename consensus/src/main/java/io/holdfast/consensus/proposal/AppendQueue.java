@@ -25,25 +25,28 @@ final class AppendQueue {
     private final Deque<Pending> waiting = new ArrayDeque<>();
     private long bytesWaiting;
 
-    /** A batch whose caller has not been answered. */
-    record Pending(BatchAppend append, int bytes, CompletableFuture<AppendResult> result) {
-        int entryBytes() {
-            return bytes + append.headerBytes();
-        }
-    }
+    /**
+     * A batch whose caller has not been answered.
+     *
+     * @param entryBytes what it needs in an entry, with the batches that must be in the same one. For those, 0
+     */
+    record Pending(BatchAppend append, int bytes, int entryBytes, CompletableFuture<AppendResult> result) {}
 
     AppendQueue(ByteBudget partitionBudget, ByteBudget nodeBudget) {
         this.partitionBudget = partitionBudget;
         this.nodeBudget = nodeBudget;
     }
 
-    /** Adds a batch. Refuses it at once if a budget is exhausted, unless a gateway has admitted it. */
-    CompletableFuture<AppendResult> offer(BatchAppend append) {
-        int bytes = append.bytes().remaining();
-        if (append.terms().isAdmitted()) {
+    /**
+     * Adds a batch, or the parts of one, which go into the same entry. Refuses them at once if a budget is exhausted, unless a gateway has
+     * admitted them.
+     */
+    CompletableFuture<AppendResult> offer(List<BatchAppend> parts) {
+        int bytes = BatchAppend.bytes(parts);
+        if (parts.get(0).terms().isAdmitted()) {
             partitionBudget.acquire(bytes);
             nodeBudget.acquire(bytes);
-            return add(append, bytes);
+            return add(parts, bytes);
         }
         if (!partitionBudget.tryAcquire(bytes)) {
             return refuse("the partition has too many bytes in flight: slow down and send it again");
@@ -52,16 +55,26 @@ final class AppendQueue {
             partitionBudget.release(bytes);
             return refuse("the node has too many bytes in flight: slow down and send it again");
         }
-        return add(append, bytes);
+        return add(parts, bytes);
     }
 
-    private CompletableFuture<AppendResult> add(BatchAppend append, int bytes) {
-        CompletableFuture<AppendResult> result = new CompletableFuture<>();
-        synchronized (this) {
-            waiting.add(new Pending(append, bytes, result));
-            bytesWaiting += bytes;
+    private synchronized CompletableFuture<AppendResult> add(List<BatchAppend> parts, int bytes) {
+        int entryBytes = bytes;
+        for (BatchAppend part : parts) {
+            entryBytes += part.headerBytes();
         }
-        return result;
+        bytesWaiting += bytes;
+        CompletableFuture<AppendResult> all = add(parts.get(0), entryBytes);
+        for (BatchAppend part : parts.subList(1, parts.size())) {
+            all = all.thenCombine(add(part, 0), AppendResult::then);
+        }
+        return all;
+    }
+
+    private CompletableFuture<AppendResult> add(BatchAppend part, int entryBytes) {
+        Pending pending = new Pending(part, part.bytes().remaining(), entryBytes, new CompletableFuture<>());
+        waiting.add(pending);
+        return pending.result;
     }
 
     private static CompletableFuture<AppendResult> refuse(String message) {
@@ -91,7 +104,9 @@ final class AppendQueue {
         List<Pending> taken = new ArrayList<>();
         int bytes = 0;
         while (!waiting.isEmpty()
-                && (taken.isEmpty() || bytes + waiting.element().entryBytes() <= bytesMax)) {
+                && (taken.isEmpty()
+                        || waiting.element().entryBytes() == 0
+                        || bytes + waiting.element().entryBytes() <= bytesMax)) {
             Pending next = waiting.remove();
             taken.add(next);
             bytes += next.entryBytes();

@@ -18,4 +18,24 @@ public record AppendResult(
         boolean offsetUnknown,
         int alreadyStored,
         @Nullable Long dueMs,
-        long highWatermark) {}
+        long highWatermark) {
+
+    /** The result of this part of a batch together with the next part, which was in the same entry. */
+    AppendResult then(AppendResult next) {
+        if (duplicate && !next.duplicate) {
+            int stored = recordCount + next.alreadyStored;
+            return new AppendResult(
+                    next.firstOffset, next.recordCount, appendTimeMs, false, false, stored, null, highWatermark);
+        }
+        boolean isUnknown = offsetUnknown || next.offsetUnknown || next.firstOffset != firstOffset + recordCount;
+        return new AppendResult(
+                firstOffset,
+                recordCount + next.recordCount,
+                appendTimeMs,
+                duplicate,
+                isUnknown,
+                alreadyStored,
+                null,
+                highWatermark);
+    }
+}

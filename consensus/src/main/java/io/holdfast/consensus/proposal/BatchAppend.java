@@ -21,8 +21,17 @@ import org.jspecify.annotations.Nullable;
 public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms terms) {
     private static final int HEADER_BYTES = 112;
 
-    /** @param epoch unsigned */
-    public record Sequence(long producerId, int epoch, long first) {}
+    /**
+     * The place of a batch in the order of its producer.
+     *
+     * @param epoch unsigned
+     * @param mayResume whether a producer that the partition does not know may begin with this batch
+     */
+    public record Sequence(long producerId, int epoch, long first, boolean mayResume) {
+        public Sequence(long producerId, int epoch, long first) {
+            this(producerId, epoch, first, false);
+        }
+    }
 
     /**
      * Options and conditions for storing a batch.
@@ -105,6 +114,15 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         }
     }
 
+    /** Size of the batches together. */
+    public static int bytes(List<BatchAppend> batches) {
+        int bytes = 0;
+        for (BatchAppend batch : batches) {
+            bytes += batch.bytes.remaining();
+        }
+        return bytes;
+    }
+
     int recordCount() {
         return new RecordBatch(bytes).recordCount();
     }
@@ -131,6 +149,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             header.setProducerId(sequence.producerId())
                     .setProducerEpoch(sequence.epoch())
                     .setFirstSequence(sequence.first())
+                    .setMayResume(sequence.mayResume())
                     .setUser(terms.user);
         }
         if (terms.expectedOffset != null) {

@@ -87,7 +87,12 @@ public final class EntryBatcher implements EntryProposer {
 
     /** Appends a batch; completes when the entry that holds it has been applied. */
     public CompletableFuture<AppendResult> append(BatchAppend batch) {
-        CompletableFuture<AppendResult> result = appends.offer(batch);
+        return append(List.of(batch));
+    }
+
+    /** Appends the parts of a batch with one entry, so that all of them are stored or none, and nothing comes between them. */
+    public CompletableFuture<AppendResult> append(List<BatchAppend> parts) {
+        CompletableFuture<AppendResult> result = appends.offer(parts);
         if (!result.isCompletedExceptionally()) {
             proposeAppends();
         }

@@ -33,6 +33,18 @@ class ProducerTableTest {
         assertThat(decide(1, 7, 8)).isEqualTo(new Decision(Verdict.APPEND, 3, 0, null, 0));
     }
 
+    /** If an overtaken batch counted as a duplicate, its producer would take lost records for stored. */
+    @Test
+    void shouldRefuseSequencesBeforeTheOneAtWhichAProducerWasResumed() {
+        table.stored(ID, 0, 0, 50, 10, 7, null, 0);
+        table.put(ID, Objects.requireNonNull(table.row(ID)));
+
+        assertThat(decide(0, 40, 10)).isEqualTo(Decision.of(Verdict.GAP, 60));
+        assertThat(decide(0, 50, 10).verdict()).isEqualTo(Verdict.DUPLICATE);
+        append(1, 0, 10, 17);
+        assertThat(decide(1, 0, 10).verdict()).isEqualTo(Verdict.DUPLICATE);
+    }
+
     @Test
     void shouldStillKnowADuplicateThatIsOlderThanItsWindow() {
         for (int i = 0; i <= ProducerTable.RECENT_BATCHES; i++) {

@@ -25,9 +25,9 @@ class AppendQueueTest {
     @Test
     void shouldRefuseNoBatchThatAGatewayHasAdmitted() {
         Terms admitted = Terms.NONE.withAdmitted(true);
-        assertThat(queue.offer(batch(admitted))).isNotDone();
-        assertThat(queue.offer(batch(admitted))).isNotDone();
-        assertThat(queue.offer(batch(Terms.NONE)))
+        assertThat(queue.offer(List.of(batch(admitted)))).isNotDone();
+        assertThat(queue.offer(List.of(batch(admitted)))).isNotDone();
+        assertThat(queue.offer(List.of(batch(Terms.NONE))))
                 .as("another client, above the limit")
                 .isCompletedExceptionally();
 
@@ -36,5 +36,27 @@ class AppendQueueTest {
         queue.complete(taken, null, new IllegalStateException("the test ends"));
         assertThat(partition.used()).isZero();
         assertThat(node.used()).isZero();
+    }
+
+    @Test
+    void shouldPutThePartsOfABatchIntoOneEntry() {
+        BatchAppend part = batch(Terms.NONE.withAdmitted(true));
+        queue.offer(List.of(part));
+        queue.offer(List.of(part, part, part));
+        int twoParts = 2 * (part.bytes().remaining() + part.headerBytes());
+
+        assertThat(queue.take(twoParts)).hasSize(1);
+        assertThat(queue.fits(twoParts)).isFalse();
+        assertThat(queue.take(twoParts)).hasSize(3);
+    }
+
+    @Test
+    void shouldCountPartsThatWereStoredBefore() {
+        AppendResult duplicate = new AppendResult(100, 10, 0, true, false, 0, null, 130);
+        AppendResult partlyNew = new AppendResult(114, 6, 0, false, false, 4, null, 130);
+        AppendResult whollyNew = new AppendResult(120, 10, 0, false, false, 0, null, 130);
+
+        assertThat(duplicate.then(partlyNew).then(whollyNew))
+                .isEqualTo(new AppendResult(114, 16, 0, false, false, 14, null, 130));
     }
 }

@@ -45,8 +45,7 @@ final class CompactionDue {
         long old = afterMs == 0 ? replica.highWatermark() : replica.log().offsetAt(nowMs - afterMs);
         long bound = Math.min(unsettled, old);
         long to = Math.max(dirtyFrom, bound);
-        long tombstones =
-                tombstonesStay ? 0 : Math.min(bound, tombstonesMayGoTo(replica, config, nowMs));
+        long tombstones = tombstonesStay ? 0 : Math.min(bound, tombstonesMayGoTo(replica, config, nowMs));
         boolean due = tombstones > Math.max(start, state.getTombstonesGoneTo())
                 || isDirty(replica, config, dirtyFrom, to, nowMs);
         return due ? new Scope(start, state.getCompactedTo(), to, tombstones) : null;

@@ -12,8 +12,6 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeMetrics;
-import io.holdfast.record.BatchTooLargeException;
-import io.holdfast.record.InvalidBatchException;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.ErrorReason;
@@ -21,6 +19,7 @@ import io.holdfast.v1.Sequence;
 import io.holdfast.v1.WriteOutcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +32,7 @@ public final class AppendValidator {
 
     private final ClusterState state;
     private final Limits limits;
+    private final BatchCheck check;
     private final NodeMetrics metrics;
     private final BooleanSupplier diskFull;
     private volatile boolean draining;
@@ -40,6 +40,7 @@ public final class AppendValidator {
     public AppendValidator(ClusterState state, Limits limits, NodeMetrics metrics, BooleanSupplier diskFull) {
         this.state = state;
         this.limits = limits;
+        this.check = new BatchCheck(limits);
         this.metrics = metrics;
         this.diskFull = diskFull;
     }
@@ -56,20 +57,21 @@ public final class AppendValidator {
     /**
      * Appends a batch to a partition that this node leads. Completes with a {@link Refusal} if it does not lead.
      *
-     * @param batch returned by {@link #accept}, or created on this node
+     * @param parts returned by {@link #accept}, or a batch that was created on this node
      */
-    CompletableFuture<AppendResult> append(GroupId group, RecordBatch batch, @Nullable Sequence sequence, Terms terms) {
+    CompletableFuture<AppendResult> append(
+            GroupId group, List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {
         if (sequence != null && sequence.getProducerId() >= ProducerIdSpace.DEAD_LETTERS_FROM) {
             return CompletableFuture.failedFuture(Refusal.invalid(
                     "open a producer: ids from " + ProducerIdSpace.DEAD_LETTERS_FROM + " on are reserved"));
         }
-        return store(group, batch, sequence, terms);
+        return store(group, parts, sequence, terms);
     }
 
     /** Like {@link #append}, for batches whose producer is a node. */
     public CompletableFuture<AppendResult> appendOwn(GroupId group, ByteBuffer bytes, Sequence sequence) {
         try {
-            return store(group, checkStored(bytes), sequence, Terms.NONE);
+            return store(group, List.of(check.acceptStored(bytes)), sequence, Terms.NONE);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -78,14 +80,14 @@ public final class AppendValidator {
     /** Appends a copy of a dead-lettered record. If the dead letter was already redriven, the result is a duplicate. */
     public CompletableFuture<AppendResult> appendCopy(GroupId group, ByteBuffer bytes, Redriven letter) {
         try {
-            return store(group, checkStored(bytes), null, Terms.NONE.withRedriven(letter));
+            return store(group, List.of(check.acceptStored(bytes)), null, Terms.NONE.withRedriven(letter));
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     private CompletableFuture<AppendResult> store(
-            GroupId group, RecordBatch batch, @Nullable Sequence sequence, Terms terms) {
+            GroupId group, List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {
         long started = System.nanoTime();
         CompletableFuture<AppendResult> result;
         try {
@@ -97,12 +99,12 @@ public final class AppendValidator {
                                 + " limit for them",
                         Duration.ofSeconds(1));
             }
-            result = replica.writes().append(new BatchAppend(batch.bytes(), checkSequence(batch, sequence), terms));
+            result = replica.writes().append(appends(parts, sequence, terms));
         } catch (Refusal e) {
             result = CompletableFuture.failedFuture(e);
         }
-        int records = batch.recordCount();
-        int size = batch.sizeInBytes();
+        int records = parts.stream().mapToInt(RecordBatch::recordCount).sum();
+        int size = parts.stream().mapToInt(RecordBatch::sizeInBytes).sum();
         result.whenComplete((stored, failure) -> {
             if (failure == null) {
                 metrics.appendRecords.mark(records);
@@ -115,10 +117,21 @@ public final class AppendValidator {
         return result;
     }
 
+    private List<BatchAppend> appends(List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {
+        List<BatchAppend> appends = new ArrayList<>(parts.size());
+        int records = 0;
+        for (RecordBatch part : parts) {
+            Sequence place = BatchPublisher.plus(sequence, records);
+            appends.add(new BatchAppend(part.bytes(), checkSequence(part, place), terms));
+            records += part.recordCount();
+        }
+        return appends;
+    }
+
     /** Restores batches from a backup to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<ByteBuffer> batches) {
-        batches.forEach(this::checkStored);
+        batches.forEach(check::acceptStored);
         return leader(group).commands().restore(skipFrom, firstOffset, appendMs, batches);
     }
 
@@ -163,69 +176,23 @@ public final class AppendValidator {
         return leader == state.nodeId() && !replica.isSettled() && replica.damage() == null;
     }
 
-    /**
-     * Validates a batch from a client, including its records, for a partition that this node leads. It refuses everything that readers,
-     * queue groups or compaction could not decode.
-     */
-    RecordBatch accept(GroupId group, ByteBuffer bytes) {
+    /** Validates a batch from a client for a partition that this node leads. Returns the batch itself, or its parts. */
+    List<RecordBatch> accept(GroupId group, RecordBatch batch) {
         try {
             leader(group); // checked first, because it costs less
-            return check(bytes);
+            return check.accept(state.image(), group, batch);
         } catch (Refusal e) {
             metrics.refused(e.reason());
             throw e;
         }
     }
 
-    private RecordBatch check(ByteBuffer bytes) {
-        RecordBatch batch = checkSize(bytes);
-        try {
-            batch.verifyComplete();
-            checkRecordSize(batch.verifyRecords(limits.batchBytesMax() - RecordBatch.HEADER_BYTES));
-        } catch (BatchTooLargeException e) {
-            throw Refusal.of(ErrorReason.ERROR_REASON_RECORD_TOO_LARGE, "send smaller batches: " + e.getMessage());
-        } catch (InvalidBatchException e) {
-            throw encodeAgain(e);
-        }
-        return batch;
-    }
-
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */
     void checkRecordSize(long bytes) {
-        if (bytes > limits.recordBytesMax()) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
-                    "split the record: its key, value and headers have " + bytes + " bytes, the limit is "
-                            + limits.recordBytesMax());
-        }
+        check.checkRecord(bytes);
     }
 
-    /** Validates a batch that may come from a log, so that some of its records may be missing. */
-    private RecordBatch checkStored(ByteBuffer bytes) {
-        RecordBatch batch = checkSize(bytes);
-        try {
-            batch.verify();
-        } catch (InvalidBatchException e) {
-            throw encodeAgain(e);
-        }
-        return batch;
-    }
-
-    private RecordBatch checkSize(ByteBuffer bytes) {
-        if (bytes.remaining() > limits.batchBytesMax()) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
-                    "send smaller batches: this one has " + bytes.remaining() + " bytes, the limit is "
-                            + limits.batchBytesMax());
-        }
-        return new RecordBatch(bytes);
-    }
-
-    private static Refusal encodeAgain(InvalidBatchException e) {
-        return Refusal.of(ErrorReason.ERROR_REASON_INVALID_BATCH, "encode the batch again: " + e.getMessage());
-    }
-
-    private static BatchAppend.@Nullable Sequence checkSequence(RecordBatch batch, @Nullable Sequence sequence) {
+    private BatchAppend.@Nullable Sequence checkSequence(RecordBatch batch, @Nullable Sequence sequence) {
         if (sequence == null || sequence.getProducerId() == 0) {
             return null;
         }
@@ -242,6 +209,8 @@ public final class AppendValidator {
                     + batch.baseSequence() + " in the batch, " + sequence.getProducerId() + ", "
                     + sequence.getFirstSequence() + " in the request");
         }
-        return new BatchAppend.Sequence(sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence());
+        boolean mayResume = sequence.getMayResume() && state.image().supports(2);
+        return new BatchAppend.Sequence(
+                sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence(), mayResume);
     }
 }

@@ -84,8 +84,18 @@ final class BatchPublisher {
         if (scheduled && expectedOffset != null) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
-        RecordBatch batch = appends.accept(group, bytes);
+        RecordBatch batch = new RecordBatch(bytes);
+        List<RecordBatch> parts = appends.accept(group, batch);
         long windowMs = windowMs(group);
+        if (!parts.contains(batch)) {
+            if (scheduled || expectedOffset != null || (windowMs > 0 && hasIds(parts))) {
+                throw BatchCheck.tooLarge(
+                        "send smaller batches: with due times, message ids or an expected offset, a batch may have "
+                                + appends.limits().batchBytesMax() + " bytes decompressed, and "
+                                + RecordBatch.HEADERS_MAX + " headers");
+            }
+            return split(group, batch, parts, sequence, terms);
+        }
         if (!scheduled && windowMs == 0) {
             return whole(group, batch, sequence, terms);
         }
@@ -123,7 +133,21 @@ final class BatchPublisher {
     }
 
     private CompletableFuture<Taken> whole(GroupId group, RecordBatch batch, @Nullable Sequence sequence, Terms terms) {
-        return appends.append(group, batch, sequence, terms).thenApply(result -> new Taken(result, null));
+        return appends.append(group, List.of(batch), sequence, terms).thenApply(result -> new Taken(result, null));
+    }
+
+    /** A gateway has admitted the bytes that were sent. Parts that are much larger must fit the node's limits by themselves. */
+    private CompletableFuture<Taken> split(
+            GroupId group, RecordBatch sent, List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {
+        long bytes = parts.stream().mapToLong(RecordBatch::sizeInBytes).sum();
+        Terms ofParts = terms.withAdmitted(terms.isAdmitted() && bytes <= 2L * sent.sizeInBytes());
+        return appends.append(group, parts, sequence, ofParts).thenApply(result -> new Taken(result, null));
+    }
+
+    private static boolean hasIds(List<RecordBatch> parts) {
+        return parts.stream()
+                .anyMatch(part -> RecordConversion.decode(part).stream()
+                        .anyMatch(record -> header(record, HeaderNames.MESSAGE_ID) != null));
     }
 
     // ---- record by record
@@ -155,7 +179,7 @@ final class BatchPublisher {
             if (ids != null) {
                 terms = terms.withIds(new Ids(ids.ids().subList(i, i + 1), ids.windowMs()));
             }
-            parts.add(appends.append(group, batch(records.get(i), place), place, terms));
+            parts.add(appends.append(group, List.of(batch(records.get(i), place)), place, terms));
         }
         return together(group, parts);
     }
@@ -207,12 +231,13 @@ final class BatchPublisher {
         return new RecordBatch(builder.build());
     }
 
-    /** The sequence of the record that comes {@code records} later. */
+    /** The sequence of the record that comes {@code records} later. It must not resume a producer if the first record is refused. */
     static @Nullable Sequence plus(@Nullable Sequence sequence, int records) {
-        return sequence == null
-                ? null
+        return sequence == null || records == 0
+                ? sequence
                 : sequence.toBuilder()
                         .setFirstSequence(sequence.getFirstSequence() + records)
+                        .clearMayResume()
                         .build();
     }
 

@@ -232,6 +232,11 @@ public final class Reads {
         });
     }
 
+    /** An eighth of a response is reserved for the encoding of records and batches, because gRPC clients refuse larger responses. */
+    static int bytesMax(Limits limits) {
+        return limits.readBytesMax() - limits.readBytesMax() / 8;
+    }
+
     /** Reads the available records, within the limits of the request. */
     ReadResponse slice(GroupId group, PartitionReplica replica, ReadRequest request, long offset) {
         return slice(group, replica, request, offset, ReadMemory.FRESH);
@@ -240,11 +245,8 @@ public final class Reads {
     /** @param memory may contain the batches of the response */
     ReadResponse slice(GroupId group, PartitionReplica replica, ReadRequest request, long offset, ReadMemory memory) {
         long until = request.hasUntilOffset() ? request.getUntilOffset() : Long.MAX_VALUE;
-        // An eighth is reserved for the encoding of records and batches, because gRPC clients refuse responses above
-        // the limit.
-        int bytesMax = (int) Math.min(
-                limits.readBytesMax() - limits.readBytesMax() / 8,
-                request.getBytesMax() <= 0 ? BYTES_DEFAULT : request.getBytesMax());
+        int bytesMax =
+                (int) Math.min(bytesMax(limits), request.getBytesMax() <= 0 ? BYTES_DEFAULT : request.getBytesMax());
         LogSlice slice = replica.log().read(offset, until, bytesMax, memory);
         ReadResponse.Builder response = ReadResponse.newBuilder();
         long next = offset;

@@ -20,11 +20,8 @@ import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
-import io.holdfast.record.RecordBatch;
-import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Sequence;
@@ -153,19 +150,12 @@ final class DeadLetterMover {
     private CompletableFuture<Long> append(
             PartitionReplica replica, GroupRow group, TopicRow topic, List<DeadLetter> letters) {
         int partition = replica.group().group().partition();
-        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-        int bytesMax = appends.limits().batchBytesMax();
+        DeadLetterBatch builder = new DeadLetterBatch(appends.limits().batchBytesMax());
         long next = letters.get(0).dead().getNumber();
         for (DeadLetter letter : letters) {
-            LogRecord record = record(letter, group, partition);
-            if (RecordBatch.HEADER_BYTES + RecordBatchBuilder.sizeInBytesMax(record) > bytesMax) {
-                record = withoutContent(record);
-            }
-            if (builder.recordCount() > 0
-                    && builder.sizeInBytes() + RecordBatchBuilder.sizeInBytesMax(record) > bytesMax) {
+            if (!builder.add(record(letter, group, partition))) {
                 break;
             }
-            builder.add(record);
             next = letter.dead().getNumber() + 1;
         }
         ByteBuffer batch = builder.build();
@@ -230,7 +220,7 @@ final class DeadLetterMover {
     }
 
     /** A dead letter without the record's content, because the record is so large that the additional headers do not fit. */
-    private static LogRecord withoutContent(LogRecord record) {
+    static LogRecord withoutContent(LogRecord record) {
         List<RecordHeader> headers = new ArrayList<>(record.headers());
         headers.removeIf(header -> !header.name().startsWith(HeaderNames.DEAD_LETTER_PREFIX));
         header(headers, "content", "too large to be copied: read it from its original topic");

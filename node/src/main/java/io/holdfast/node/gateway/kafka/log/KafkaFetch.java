@@ -120,7 +120,8 @@ public final class KafkaFetch {
         });
     }
 
-    private CompletableFuture<FetchResponseData> read(RequestContext context, FetchRequestData request, boolean takesEmpty) {
+    private CompletableFuture<FetchResponseData> read(
+            RequestContext context, FetchRequestData request, boolean takesEmpty) {
         AtomicInteger left = new AtomicInteger(Math.min(request.maxBytes(), RESPONSE_BYTES_MAX));
         FetchResponseData response = new FetchResponseData();
         CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);

@@ -36,29 +36,35 @@ import org.jspecify.annotations.Nullable;
  * has flushed the batch. Called by one thread at a time; answers come on others.
  */
 public final class KafkaProduce {
+    /** Of one request. Each needs far more memory than the smallest one has bytes. */
+    private static final int BATCHES_MAX = 1 << 15;
+
     private final GatewayOperations operations;
     private final Supplier<RequestContext> context;
     private final AtomicLong correlations = new AtomicLong();
     private final Map<Long, CompletableFuture<PublishStreamResponse>> unanswered = new ConcurrentHashMap<>();
     private final Responses responses = new Responses();
     private final KafkaSequences sequences;
+    private final PipelinedBatches pipelined;
     private @Nullable StreamObserver<PublishStreamRequest> stream;
 
     public KafkaProduce(NodeContext node, GatewayOperations operations, Supplier<RequestContext> context) {
         this.operations = operations;
         this.context = context;
         this.sequences = KafkaSequences.of(node.state());
+        this.pipelined = PipelinedBatches.of(node.state());
     }
 
     /** Completes with null if the client wants no answer. */
     public CompletableFuture<@Nullable ProduceResponseData> produce(ProduceRequestData request) {
         ProduceResponseData response = new ProduceResponseData();
         List<CompletableFuture<PartitionProduceResponse>> partitions = new ArrayList<>();
+        long lastCorrelation = correlations.get() + BATCHES_MAX;
         for (TopicProduceData topic : request.topicData()) {
             TopicProduceResponse answers = new TopicProduceResponse().setName(topic.name());
             response.responses().add(answers);
             for (PartitionProduceData partition : topic.partitionData()) {
-                partitions.add(store(topic.name(), partition).thenApply(stored -> {
+                partitions.add(store(topic.name(), partition, lastCorrelation).thenApply(stored -> {
                     synchronized (answers) {
                         answers.partitionResponses().add(stored);
                     }
@@ -78,7 +84,8 @@ public final class KafkaProduce {
                 });
     }
 
-    private CompletableFuture<PartitionProduceResponse> store(String topic, PartitionProduceData partition) {
+    private CompletableFuture<PartitionProduceResponse> store(
+            String topic, PartitionProduceData partition, long lastCorrelation) {
         PartitionProduceResponse answer =
                 new PartitionProduceResponse().setIndex(partition.index()).setBaseOffset(-1);
         if (!(partition.records() instanceof MemoryRecords records)) {
@@ -91,6 +98,10 @@ public final class KafkaProduce {
         CompletableFuture<PartitionProduceResponse> result = CompletableFuture.completedFuture(answer);
         ByteBuffer all = records.buffer().duplicate();
         while (all.hasRemaining()) {
+            if (correlations.get() >= lastCorrelation) {
+                return result.thenApply(before -> before.setErrorCode(KafkaErrors.INVALID_REQUEST)
+                        .setErrorMessage("send at most " + BATCHES_MAX + " batches in a request"));
+            }
             int size = RecordBatch.sizeAt(all);
             // What is not a batch is refused as one, with the reason.
             int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
@@ -107,9 +118,16 @@ public final class KafkaProduce {
                 .setPartition(target)
                 .setBatch(UnsafeByteOperations.unsafeWrap(batch));
         Sequence sequence = batch.remaining() < RecordBatch.HEADER_BYTES ? null : sequences.of(target, batch);
-        if (sequence != null) {
-            request.setSequence(sequence);
-        }
+        return sequence == null
+                ? send(request)
+                : pipelined.send(
+                        target,
+                        sequence,
+                        new RecordBatch(batch).recordCount(),
+                        place -> send(request.setSequence(place)));
+    }
+
+    private CompletableFuture<PublishStreamResponse> send(PublishStreamRequest.Builder request) {
         CompletableFuture<PublishStreamResponse> answer = new CompletableFuture<>();
         unanswered.put(request.getCorrelationId(), answer);
         if (responses.isCancelled()) { // the stream has failed, and answers nothing more

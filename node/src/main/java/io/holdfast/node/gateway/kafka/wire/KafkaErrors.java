@@ -126,6 +126,18 @@ public final class KafkaErrors {
         return code == INVALID_RECORD && new RecordBatch(batch).hasWrongChecksum() ? CORRUPT_MESSAGE : code;
     }
 
+    /** Whether all producers send a batch again after this refusal. */
+    public static boolean isTemporary(ItemError error) {
+        return switch (of(error.getReason(), error.getOutcome())) {
+            case UNKNOWN_TOPIC_OR_PARTITION,
+                    NOT_LEADER_OR_FOLLOWER,
+                    NOT_ENOUGH_REPLICAS,
+                    NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                    KAFKA_STORAGE_ERROR -> true;
+            default -> false;
+        };
+    }
+
     /** A client repeats a write after the codes 19 and 20, and knows that it may have been stored after 20. */
     public static short of(ErrorReason reason, WriteOutcome outcome) {
         return switch (reason) {

@@ -1,0 +1,123 @@
+package io.holdfast.node.log;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.record.BatchSplit;
+import io.holdfast.record.BatchTooLargeException;
+import io.holdfast.record.InvalidBatchException;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.TopicConfig;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Checks the size and the encoding of batches and records. Limits count the bytes that a client sends, as in Kafka, because clients fill
+ * batches by them. What readers must decode at once has the same limit: a batch with more is stored in parts. Any thread.
+ */
+final class BatchCheck {
+    private final Limits limits;
+    /** One split at a time, because of its memory. */
+    private final Object splitting = new Object();
+
+    BatchCheck(Limits limits) {
+        this.limits = limits;
+    }
+
+    /**
+     * Checks a batch from a client, including its records. Refuses everything that readers, queue groups or compaction could not decode.
+     *
+     * @return the batch itself, or its parts
+     */
+    List<RecordBatch> accept(MetadataImage image, GroupId group, RecordBatch batch) {
+        checkSize(batch);
+        MessageLimits topic = limitsOf(image, group);
+        if (batch.sizeInBytes() > topic.batchBytes()) {
+            throw tooLarge("send smaller batches, or raise the topic's maximum message size: this one has "
+                    + batch.sizeInBytes() + " bytes, the limit is " + topic.batchBytes());
+        }
+        try {
+            batch.verifyComplete();
+            try {
+                checkLargest(
+                        image, topic, batch, batch.verifyRecords(limits.batchBytesMax() - RecordBatch.HEADER_BYTES));
+                return List.of(batch);
+            } catch (BatchTooLargeException e) {
+                BatchSplit split = split(batch);
+                checkLargest(image, topic, batch, split.largestRecordBytes());
+                return split.parts();
+            }
+        } catch (BatchTooLargeException e) {
+            throw tooLarge("send smaller batches: " + e.getMessage());
+        } catch (InvalidBatchException e) {
+            throw encodeAgain(e);
+        }
+    }
+
+    private MessageLimits limitsOf(MetadataImage image, GroupId group) {
+        TopicRow topic = image.topic(group.topicId());
+        return MessageLimits.of(topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig(), limits);
+    }
+
+    private BatchSplit split(RecordBatch batch) throws InvalidBatchException {
+        synchronized (splitting) {
+            return BatchSplit.of(batch, limits.batchBytesMax());
+        }
+    }
+
+    /**
+     * A record above the limit is accepted if its batch is within that limit, compressed, and a read can return the record. Nodes of feature
+     * level 1 could not make a dead letter of it.
+     */
+    private void checkLargest(MetadataImage image, MessageLimits topic, RecordBatch batch, int recordBytes) {
+        boolean isSmall = batch.sizeInBytes() - RecordBatch.HEADER_BYTES <= topic.recordBytes();
+        if (recordBytes <= topic.recordBytes() || !isSmall || !image.supports(2)) {
+            checkRecord(topic, recordBytes);
+        } else if (recordBytes > Reads.bytesMax(limits)) {
+            throw tooLarge("split the record, or raise limits.read-size: decompressed, it has " + recordBytes
+                    + " bytes, the limit is " + Math.max(Reads.bytesMax(limits), topic.recordBytes()));
+        }
+    }
+
+    /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */
+    void checkRecord(long bytes) {
+        checkRecord(MessageLimits.of(TopicConfig.getDefaultInstance(), limits), bytes);
+    }
+
+    private static void checkRecord(MessageLimits topic, long bytes) {
+        if (bytes > topic.recordBytes()) {
+            throw tooLarge("split the record: its key, value and headers have " + bytes + " bytes, the limit is "
+                    + topic.recordBytes());
+        }
+    }
+
+    /** Checks a batch that may come from a log, so that some of its records may be missing. */
+    RecordBatch acceptStored(ByteBuffer bytes) {
+        RecordBatch batch = new RecordBatch(bytes);
+        checkSize(batch);
+        try {
+            batch.verify();
+        } catch (InvalidBatchException e) {
+            throw encodeAgain(e);
+        }
+        return batch;
+    }
+
+    private void checkSize(RecordBatch batch) {
+        if (batch.sizeInBytes() > limits.batchBytesMax()) {
+            throw tooLarge("send smaller batches: this one has " + batch.sizeInBytes() + " bytes, the limit is "
+                    + limits.batchBytesMax());
+        }
+    }
+
+    static Refusal tooLarge(String message) {
+        return Refusal.of(ErrorReason.ERROR_REASON_RECORD_TOO_LARGE, message);
+    }
+
+    private static Refusal encodeAgain(InvalidBatchException e) {
+        return Refusal.of(ErrorReason.ERROR_REASON_INVALID_BATCH, "encode the batch again: " + e.getMessage());
+    }
+}

@@ -1,0 +1,27 @@
+package io.holdfast.node.log;
+
+import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.TopicConfig;
+
+/**
+ * The largest record and batch that clients may send to a topic. The topic's setting replaces the node's limit for records. It cannot raise
+ * the node's limit for batches, which is the size of a Raft entry.
+ *
+ * @param recordBytes as {@link io.holdfast.record.LogRecord#sizeInBytes} counts them
+ * @param batchBytes as it is sent, with its header
+ */
+public record MessageLimits(int recordBytes, int batchBytes) {
+    public static MessageLimits of(TopicConfig topic, Limits node) {
+        if (!topic.hasMaxMessageBytes()) {
+            return new MessageLimits(node.recordBytesMax(), node.batchBytesMax());
+        }
+        int bytes = Math.min(topic.getMaxMessageBytes(), node.batchBytesMax());
+        return new MessageLimits(bytes, bytes);
+    }
+
+    /** A size up to which the topic accepts every batch, however many records it has. */
+    public int messageBytes() {
+        return Math.min(batchBytes, recordBytes + RecordBatch.LENGTH_OVERHEAD);
+    }
+}
