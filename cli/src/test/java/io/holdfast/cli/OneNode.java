@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import java.util.ArrayList;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
 import java.io.IOException;
@@ -18,13 +19,14 @@ final class OneNode {
     }
 
     /** @param host from {@link #newHost} */
-    static Node start(Path data, String host) throws IOException, InterruptedException {
-        List<String> settings = List.of(
+    static Node start(Path data, String host, String... more) throws IOException, InterruptedException {
+        List<String> settings = new ArrayList<>(List.of(
                 "node.id=1",
                 "node.data-dir=" + data,
                 "node.host=" + host,
                 "listen.host=" + host,
-                "cluster.initial-nodes=1@" + host + ":7403");
+                "cluster.initial-nodes=1@" + host + ":7403"));
+        settings.addAll(List.of(more));
         return Node.start(ConfigSource.loadForDevelopment(System.getenv(), settings), "test", reason -> {
             throw new AssertionError(reason);
         });

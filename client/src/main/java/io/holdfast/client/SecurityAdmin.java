@@ -157,14 +157,25 @@ public final class SecurityAdmin {
      */
     public PermissionCheck check(
             @Nullable String user, Permission.Action action, Permission.ResourceType type, String resource) {
+        return SecurityMessages.fromProto(ask(user, action, type, resource));
+    }
+
+    /** Whether lists show this client all resources of a type. They leave out those that its user may not describe. */
+    public boolean seesAll(Permission.ResourceType type) {
+        CheckPermissionResponse response =
+                ask(null, Permission.Action.DESCRIBE, type, type == Permission.ResourceType.CLUSTER ? "" : "*");
+        // Nodes of version 0.1 do not send unenforced. They answer a caller without a name only if they enforce nothing.
+        return response.getAllowed() || response.getUnenforced() || response.getUser().isEmpty();
+    }
+
+    private CheckPermissionResponse ask(
+            @Nullable String user, Permission.Action action, Permission.ResourceType type, String resource) {
         CheckPermissionRequest request = CheckPermissionRequest.newBuilder()
                 .setUser(user == null ? "" : user)
                 .setAction(SecurityMessages.toProto(action))
                 .setResourceType(SecurityMessages.toProto(type))
                 .setResource(resource)
                 .build();
-        CheckPermissionResponse response =
-                calls.repeat(SecurityServiceGrpc::newBlockingStub, service -> service.checkPermission(request));
-        return SecurityMessages.fromProto(response);
+        return calls.repeat(SecurityServiceGrpc::newBlockingStub, service -> service.checkPermission(request));
     }
 }

@@ -51,7 +51,7 @@ class CompactedBackupIT {
             BackupFolder folder =
                     BackupFolder.openFor(store, client.cluster().describe().id());
 
-            Snapshot made = new BackupRun(client, folder, new Rewriting(client), 1 << 20).run();
+            Snapshot made = new BackupRun(client, folder, new Rewriting(client), 1 << 20).run(false);
 
             assertThat(made.topics()).hasSize(1);
             assertThat(copied(BackupFolder.open(store), made.topics().get(0)))

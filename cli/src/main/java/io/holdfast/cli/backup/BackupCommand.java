@@ -44,22 +44,35 @@ public final class BackupCommand implements Runnable {
     @Command(
             mixinStandardHelpOptions = true,
             description = "Backs up the whole cluster while it runs. Run it as often as you like.")
-    int create(@Mixin ConnectOptions connect, @Mixin PlaceOptions place) throws IOException {
+    int create(@Mixin ConnectOptions connect, @Mixin PlaceOptions place,
+ @Option(names = "--partial", description = "Back up only the topics and groups that the user may see. Without it, the"
+ + " backup fails unless the user may describe all topics and groups.") boolean partial) throws IOException {
         try (HoldfastClient client = connect.connect();
                 BackupStore store = place.open()) {
             String cluster = client.cluster().describe().id();
-            BackupFolder into = BackupFolder.openFor(store, cluster);
+            BackupFolder.checkUsable(store, cluster); // before the lock is written there
             try (BackupStore.Hold hold = store.hold()) {
-                BackupRun run = new BackupRun(client, into, hold, FILE_BYTES_MAX);
-                Snapshot made = run.run();
+                BackupRun run = new BackupRun(client, BackupFolder.openFor(store, cluster), hold, FILE_BYTES_MAX);
+                Snapshot made = run.run(partial);
                 Output.line("backup of " + made.time() + ": "
                         + made.topics().size() + " topics, " + records(made)
                         + " records, "
                         + (made.queueGroups().size() + made.consumerGroups().size()) + " groups; copied "
                         + run.copiedRecords() + " records, " + run.copiedBytes() + " bytes");
+                noteIfPartial(made);
             }
         }
         return 0;
+    }
+
+    private static void noteIfPartial(Snapshot snapshot) {
+        if (snapshot.partial()) {
+            Output.error(partialText(snapshot));
+        }
+    }
+
+    private static String partialText(Snapshot snapshot) {
+        return "the backup of " + snapshot.time() + " is partial: it has only what its user was permitted to see";
     }
 
     private static long records(Snapshot snapshot) {
@@ -77,6 +90,7 @@ public final class BackupCommand implements Runnable {
     private static void list(BackupFolder folder) throws IOException {
         Table table = new Table("TIME", "TOPICS", "RECORDS", "SCHEDULED", "QUEUE GROUPS", "CONSUMER GROUPS");
         for (Snapshot one : folder.list()) {
+            noteIfPartial(one);
             table.row(
                     one.time(),
                     one.topics().size(),
@@ -107,7 +121,11 @@ public final class BackupCommand implements Runnable {
         long records = 0;
         Set<BatchFile> files = new LinkedHashSet<>(); // backups share them
         List<Snapshot> all = backups.list();
+        if (all.isEmpty()) {
+            bad.add("there is no finished backup");
+        }
         for (Snapshot one : all) {
+            noteIfPartial(one);
             for (String topic : one.scheduled().keySet()) {
                 try {
                     backups.readScheduled(one, topic);
@@ -170,6 +188,7 @@ public final class BackupCommand implements Runnable {
                             description = "Copies of each partition. Default: as in the backup.")
                     @Nullable
                     Integer replicas,
+            @Option(names = "--partial", description = "Also accept a backup that was made with --partial.") boolean partial,
             @Option(names = "--resume", description = "Continue an interrupted restore.") boolean resume,
             @Option(names = "--plan", description = "Only print what would change.") boolean plan)
             throws IOException {
@@ -181,6 +200,11 @@ public final class BackupCommand implements Runnable {
                 throw new ConfigException(store + " contains no backups");
             }
             RestoreChoice whole = RestoreChoice.choose(all, at, only == null);
+            for (Snapshot used : List.of(whole.records(), whole.groups())) {
+                if (used.partial() && !partial) {
+                    throw new ConfigException("add --partial, or choose another backup with --at: " + partialText(used));
+                }
+            }
             RestoreChoice choice = whole.of(names(whole.records(), only), replicas);
             RestoreRun run = new RestoreRun(client, backups, choice);
             List<String> inTheWay = run.inTheWay();

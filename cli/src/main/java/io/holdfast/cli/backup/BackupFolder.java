@@ -1,5 +1,7 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.cli.local.IncidentalFiles;
+import java.util.Optional;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -49,19 +51,33 @@ final class BackupFolder {
         return folder;
     }
 
-    /** @throws ConfigException if the folder has backups of another cluster, or other files */
+    /**
+     * Opens a folder for a new backup. The caller holds its lock, so that two clusters cannot both claim an empty one.
+     *
+     * @throws ConfigException if the folder has backups of another cluster, or other files
+     */
     static BackupFolder openFor(BackupStore store, String cluster) throws IOException {
+        checkUsable(store, cluster);
         BackupFolder folder = new BackupFolder(store);
         if (!store.has(OWNER)) {
-            if (!store.isEmpty()) {
-                throw new ConfigException("name an empty folder: " + store + " has other files in it");
-            }
             store.put(folder.json.writeValueAsBytes(new Owner(FORMAT, cluster)), OWNER);
-        } else if (!folder.owner().cluster.equals(cluster)) {
-            throw new ConfigException(
-                    "name another folder: " + store + " has backups of cluster " + folder.owner().cluster);
         }
         return folder;
+    }
+
+    /** @throws ConfigException if the folder has backups of another cluster, or other files */
+    static void checkUsable(BackupStore store, String cluster) throws IOException {
+        if (store.has(OWNER)) {
+            String owner = new BackupFolder(store).owner().cluster;
+            if (!owner.equals(cluster)) {
+                throw new ConfigException("name another folder: " + store + " has backups of cluster " + owner);
+            }
+            return;
+        }
+        Optional<String> other = store.anyFile();
+        if (other.isPresent()) {
+            throw new ConfigException("name an empty folder: " + store + " has other files in it, such as " + other.get());
+        }
     }
 
     private Owner owner() throws IOException {
@@ -99,7 +115,7 @@ final class BackupFolder {
     List<Snapshot> list() throws IOException {
         List<Snapshot> all = new ArrayList<>();
         for (String name : store.list(BACKUPS)) {
-            if (name.endsWith(".json")) {
+            if (name.endsWith(".json") && !IncidentalFiles.contains(name)) {
                 all.add(read(BACKUPS + name));
             }
         }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.cli.security.Visibility;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.backup.Snapshot.Committed;
@@ -74,11 +75,14 @@ final class BackupRun {
         return copier.bytes();
     }
 
-    Snapshot run() throws IOException {
+    /** @param mayBePartial whether to leave out what the user may not see. Otherwise the backup of such a user fails */
+    Snapshot run(boolean mayBePartial) throws IOException {
+        boolean partial = isPartial(mayBePartial);
         String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
         List<QueueGroupPart> queueGroups = queueGroups();
         List<ConsumerGroupPart> consumerGroups = consumerGroups();
         List<Topic> topics = client.backups().topics();
+        partial |= isPartial(mayBePartial); // a permission may have been revoked while the lists were read
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
         for (Topic topic : topics) {
             List<ScheduledRecord> records = scheduled(client, topic.name());
@@ -87,15 +91,11 @@ final class BackupRun {
                 scheduled.put(topic.name(), folder.storeScheduled(Snapshot.id(time), topic.name(), records));
             }
         }
-        Snapshot before = folder.list().stream()
-                .max(Comparator.comparing(Snapshot::instant))
-                .orElse(null);
+        List<Snapshot> earlier = folder.list();
         List<TopicPart> parts = new ArrayList<>();
         List<Parallel.Task> tasks = new ArrayList<>();
         for (Topic topic : topics) {
-            if (before != null) {
-                checkDeletionsAreThere(topic, before);
-            }
+            checkDeletionsAreThere(topic, earlier);
             long started = System.nanoTime();
             TopicPart part = ranges(topic);
             Duration after = compactAfter(topic);
@@ -106,19 +106,31 @@ final class BackupRun {
             parts.add(part);
         }
         Parallel.run(tasks);
-        Snapshot snapshot = new Snapshot(time, parts, queueGroups, consumerGroups, scheduled);
+        Snapshot snapshot = new Snapshot(time, parts, queueGroups, consumerGroups, scheduled, partial);
         hold.check();
         folder.add(snapshot);
         return snapshot;
+    }
+
+    private boolean isPartial(boolean mayBePartial) throws IOException {
+        Visibility visibility = Visibility.of(client);
+        if (!mayBePartial) {
+            visibility.requireComplete("the backup");
+        }
+        return !visibility.isComplete();
     }
 
     /**
      * Fails if tombstones may be missing. A key that is in an earlier backup may have been deleted since, and compaction may have removed
      * its tombstone. A restore would then bring the key back.
      */
-    private static void checkDeletionsAreThere(Topic topic, Snapshot before) throws IOException {
+    private static void checkDeletionsAreThere(Topic topic, List<Snapshot> earlier) throws IOException {
         Compaction compaction = topic.config().compaction();
-        if (compaction == null || before.topics().stream().noneMatch(part -> part.topicId() == topic.id())) {
+        Snapshot before = earlier.stream()
+                .filter(one -> one.topics().stream().anyMatch(part -> part.topicId() == topic.id()))
+                .max(Comparator.comparing(Snapshot::instant))
+                .orElse(null);
+        if (compaction == null || before == null) {
             return;
         }
         Duration said = compaction.keepTombstones();

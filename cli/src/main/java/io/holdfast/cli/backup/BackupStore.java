@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import java.util.Optional;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,8 @@ import java.util.List;
  * changes. {@code toString} is the place as the user named it. Thread-safe.
  */
 interface BackupStore extends Closeable {
+    String LOCK = "lock";
+
     /** A lock that is held while a backup is made, so that there is only one at a time. */
     interface Hold extends Closeable {
         /** @throws IOException if the lock was lost, so that another backup may be running */
@@ -23,8 +26,8 @@ interface BackupStore extends Closeable {
     /** @throws io.holdfast.node.config.ConfigException if another backup is being made */
     Hold hold() throws IOException;
 
-    /** Whether the place has no files at all. */
-    boolean isEmpty() throws IOException;
+    /** The name of a file that makes the place not empty. Incidental files and those of an interrupted first backup do not count. */
+    Optional<String> anyFile() throws IOException;
 
     boolean has(String name) throws IOException;
 

@@ -1,5 +1,10 @@
 package io.holdfast.cli.backup;
 
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.core.ResponseBytes;
+import java.util.function.Predicate;
+import java.nio.charset.StandardCharsets;
+import io.holdfast.cli.Output;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
@@ -24,12 +29,16 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * since this process last read or wrote it. Only the clock of the store decides how old the lock is. If its holder dies, the lock expires.
  *
  * <p>A holder that was paused notices at its next {@link #check} that it has lost the lock. A write that it sent just before can still
- * succeed. If the store ignores conditions on writes, two backups can run at once.
+ * succeed. If the store ignores or refuses conditions on writes, two backups that start at the same moment can both run.
+ *
+ * <p>The object names its holder. A write can be stored although its answer is lost, and its retry then fails the condition. So the content
+ * decides who holds the lock, not the answer.
  */
 final class BucketHold implements BackupStore.Hold {
     private static final int PRECONDITION_FAILED = 412;
     private static final int CONFLICT = 409;
     private static final int NOT_FOUND = 404;
+    private static final int NOT_IMPLEMENTED = 501;
     private static final int TRIES = 3;
 
     private final S3Client s3;
@@ -42,7 +51,8 @@ final class BucketHold implements BackupStore.Hold {
                     .setDaemon(true)
                     .setNameFormat("backup-hold")
                     .build());
-    private volatile String etag = "";
+    private final String holder = UUID.randomUUID() + " ";
+    private volatile boolean hasConditions = true;
     private volatile long renewedAt;
     private volatile boolean lost;
 
@@ -60,60 +70,85 @@ final class BucketHold implements BackupStore.Hold {
      */
     static BucketHold take(S3Client s3, String bucket, String key, String place, Duration forgottenAfter) {
         BucketHold hold = new BucketHold(s3, bucket, key, place, forgottenAfter);
-        for (int i = 0; i < TRIES; i++) {
-            if (hold.write(put -> put.ifNoneMatch("*"))) {
-                return hold.renewing();
-            }
-            String forgotten = hold.forgotten();
-            if (forgotten != null && hold.write(put -> put.ifMatch(forgotten))) {
-                return hold.renewing();
-            }
+        if (!hold.claim(lock -> lock == null || hold.isOwn(lock) || hold.hasExpired(lock))) {
+            throw new ConfigException("wait: another backup is being made in " + place
+                    + ". If it was interrupted, its lock expires " + forgottenAfter.toSeconds() + " s after");
         }
-        throw hold.taken();
+        return hold.renewing();
     }
 
-    /** Tag of the expired lock; null if the lock has just been deleted. */
-    private @Nullable String forgotten() {
-        HeadObjectResponse there;
+    /** The object as it was read. */
+    private record Lock(String content, GetObjectResponse response) {}
+
+    /**
+     * Writes the lock. False if another process holds it.
+     *
+     * @param mayReplace gets the lock that is there, or null
+     */
+    private boolean claim(Predicate<@Nullable Lock> mayReplace) {
+        long begun = System.nanoTime();
+        String content = holder + UUID.randomUUID() + "\n"; // each write has its own tag
+        Lock lock = read();
+        for (int i = 0; i < TRIES && mayReplace.test(lock); i++) {
+            boolean isCertain = write(content, lock);
+            lock = isCertain ? null : read();
+            if (isCertain || (lock != null && lock.content.equals(content))) {
+                renewedAt = begun;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private @Nullable Lock read() {
         try {
-            there = s3.headObject(head -> head.bucket(bucket).key(key));
+            ResponseBytes<GetObjectResponse> object = s3.getObjectAsBytes(get -> get.bucket(bucket).key(key));
+            return new Lock(object.asString(StandardCharsets.ISO_8859_1), object.response());
         } catch (S3Exception e) {
             if (e.statusCode() == NOT_FOUND) {
                 return null;
             }
             throw e;
         }
-        Instant now = there.sdkHttpResponse()
+    }
+
+    private boolean isOwn(@Nullable Lock lock) {
+        return lock != null && lock.content.startsWith(holder);
+    }
+
+    private boolean hasExpired(Lock lock) {
+        Instant now = lock.response.sdkHttpResponse()
                 .firstMatchingHeader("Date")
                 .map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date)))
                 .orElseThrow(() -> new ConfigException(place + " does not send its time"));
-        if (there.lastModified().plus(forgottenAfter).isAfter(now)) {
-            throw taken();
-        }
-        return there.eTag();
+        return !lock.response.lastModified().plus(forgottenAfter).isAfter(now);
     }
 
-    private ConfigException taken() {
-        return new ConfigException("wait: another backup is being made in " + place
-                + ". If it was interrupted, its lock expires " + forgottenAfter.toSeconds() + " s after");
-    }
-
-    /** False if another process has written the lock. */
-    private boolean write(Consumer<PutObjectRequest.Builder> condition) {
-        long begun = System.nanoTime();
+    /** Whether the store has confirmed that it replaced exactly this lock. If not, only a read tells who holds it. */
+    private boolean write(String content, @Nullable Lock replaced) {
         PutObjectRequest.Builder put = PutObjectRequest.builder().bucket(bucket).key(key);
-        condition.accept(put);
-        try {
-            etag = s3.putObject(put.build(), RequestBody.fromString(UUID.randomUUID() + "\n")) // each has its own tag
-                    .eTag();
-        } catch (S3Exception e) {
-            if (e.statusCode() == PRECONDITION_FAILED || e.statusCode() == CONFLICT || e.statusCode() == NOT_FOUND) {
-                return false;
-            }
-            throw e;
+        if (hasConditions && replaced == null) {
+            put.ifNoneMatch("*");
+        } else if (hasConditions && replaced != null) {
+            put.ifMatch(replaced.response.eTag());
         }
-        renewedAt = begun;
-        return true;
+        try {
+            s3.putObject(put.build(), RequestBody.fromString(content));
+            return hasConditions;
+        } catch (S3Exception e) {
+            if (hasConditions && isUnsupported(e)) {
+                hasConditions = false;
+                Output.error(place + " has no conditional writes: do not start two backups at the same time");
+            } else if (e.statusCode() != PRECONDITION_FAILED && e.statusCode() != CONFLICT && e.statusCode() != NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private static boolean isUnsupported(S3Exception e) {
+        return e.statusCode() == NOT_IMPLEMENTED
+                || (e.awsErrorDetails() != null && "NotImplemented".equals(e.awsErrorDetails().errorCode()));
     }
 
     private BucketHold renewing() {
@@ -124,8 +159,7 @@ final class BucketHold implements BackupStore.Hold {
 
     private void renew() {
         try {
-            String last = etag;
-            lost |= !write(put -> put.ifMatch(last));
+            lost |= !claim(this::isOwn);
         } catch (SdkException e) {
             // the next renewal tries again; check fails if that takes too long
         }
@@ -152,9 +186,24 @@ final class BucketHold implements BackupStore.Hold {
         }
         if (!lost && System.nanoTime() - renewedAt < forgottenAfter.toNanos()) {
             try {
-                s3.deleteObject(delete -> delete.bucket(bucket).key(key));
+                release();
             } catch (SdkException e) {
                 // the backup is complete, and the lock expires
+            }
+        }
+    }
+
+    /** The condition keeps a retry from deleting the lock of the next backup. */
+    private void release() {
+        Lock lock = read();
+        if (lock == null || !isOwn(lock)) {
+            return;
+        }
+        try {
+            s3.deleteObject(delete -> delete.bucket(bucket).key(key).ifMatch(hasConditions ? lock.response.eTag() : null));
+        } catch (S3Exception e) {
+            if (isOwn(read())) { // fewer stores have conditions for deletions than for writes
+                s3.deleteObject(delete -> delete.bucket(bucket).key(key));
             }
         }
     }

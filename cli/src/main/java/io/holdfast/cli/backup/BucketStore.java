@@ -1,5 +1,11 @@
 package io.holdfast.cli.backup;
 
+import software.amazon.awssdk.profiles.ProfileProperty;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import io.holdfast.cli.local.IncidentalFiles;
+import java.util.Optional;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
@@ -64,15 +70,29 @@ final class BucketStore implements BackupStore {
         if (endpoint != null) { // few compatible servers support buckets in host names, regions, or trailing checksums
             builder.endpointOverride(endpoint)
                     .forcePathStyle(true)
-                    .region(Region.of(System.getenv().getOrDefault("AWS_REGION", "us-east-1")))
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
         }
         try {
+            Optional<Region> region = configuredRegion();
+            if (region.isPresent() || endpoint != null) { // otherwise the SDK asks the machine of AWS that it runs on
+                builder.region(region.orElse(Region.US_EAST_1));
+            }
             s3 = builder.build();
         } catch (SdkException e) {
             throw new ConfigException(this + ": " + e.getMessage());
         }
         local = Files.createTempDirectory("holdfast-backup-");
+    }
+
+    /** The region as AWS tools find it: in the environment, then in the profile. */
+    private static Optional<Region> configuredRegion() {
+        return SdkSystemSetting.AWS_REGION.getStringValue()
+                .filter(name -> !name.isBlank())
+                .or(() -> Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION")).filter(name -> !name.isBlank()))
+                .or(() -> ProfileFile.defaultProfileFile()
+                        .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
+                        .flatMap(profile -> profile.property(ProfileProperty.REGION)))
+                .map(Region::of);
     }
 
     private interface Call<T> {
@@ -96,8 +116,9 @@ final class BucketStore implements BackupStore {
             throw new IOException(this + name + ": " + said + " (" + e.statusCode() + ")", e);
         } catch (SdkException e) {
             if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) { // a long list follows
-                throw new ConfigException("no credentials for " + this
-                        + ": set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE");
+                boolean hasSource = System.getenv("AWS_ROLE_ARN") != null || System.getenv("AWS_PROFILE") != null;
+                throw new ConfigException("no credentials for " + this + ": "
+                        + (hasSource ? e.getMessage() : "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"));
             }
             throw new IOException(this + name + ": " + e.getMessage(), e);
         }
@@ -105,17 +126,20 @@ final class BucketStore implements BackupStore {
 
     @Override
     public Hold hold() throws IOException {
-        return call("lock", () -> BucketHold.take(s3, bucket, prefix + "lock", toString(), forgottenAfter));
+        return call(LOCK, () -> BucketHold.take(s3, bucket, prefix + LOCK, toString(), forgottenAfter));
     }
 
     @Override
-    public boolean isEmpty() throws IOException {
-        return call(
-                "",
-                () -> s3.listObjectsV2(
-                                list -> list.bucket(bucket).prefix(prefix).maxKeys(1))
-                        .contents()
-                        .isEmpty());
+    public Optional<String> anyFile() throws IOException {
+        return call("", () -> s3.listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix)).contents().stream()
+                .map(object -> object.key().substring(prefix.length()))
+                .filter(name -> !isFolderMarker(name) && !name.equals(LOCK))
+                .findFirst());
+    }
+
+    /** Consoles and file system drivers create a folder as an object with its name, or with a placeholder in it. */
+    private static boolean isFolderMarker(String name) {
+        return name.isEmpty() || name.endsWith("/") || IncidentalFiles.contains(name.substring(name.lastIndexOf('/') + 1));
     }
 
     @Override

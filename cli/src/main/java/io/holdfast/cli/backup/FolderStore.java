@@ -1,5 +1,8 @@
 package io.holdfast.cli.backup;
 
+import java.nio.file.NoSuchFileException;
+import io.holdfast.cli.local.IncidentalFiles;
+import java.util.Optional;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
@@ -14,6 +17,8 @@ import java.util.stream.Stream;
 
 /** Backups in a folder of this machine. */
 final class FolderStore implements BackupStore {
+    private static final String UNFINISHED = "unfinished.tmp";
+
     private final Path root;
 
     FolderStore(Path root) {
@@ -24,7 +29,7 @@ final class FolderStore implements BackupStore {
     public Hold hold() throws IOException {
         DurableDirectory.createPrivate(root);
         FileChannel channel =
-                FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (channel.tryLock() == null) {
             channel.close();
             throw new ConfigException("wait: another backup is being made in " + root);
@@ -41,12 +46,14 @@ final class FolderStore implements BackupStore {
     }
 
     @Override
-    public boolean isEmpty() throws IOException {
+    public Optional<String> anyFile() throws IOException {
         if (!Files.exists(root)) {
-            return true;
+            return Optional.empty();
         }
         try (Stream<Path> files = Files.list(root)) {
-            return files.findAny().isEmpty();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> !IncidentalFiles.contains(name) && !name.equals(LOCK) && !name.equals(UNFINISHED))
+                    .findAny();
         }
     }
 
@@ -57,14 +64,13 @@ final class FolderStore implements BackupStore {
 
     @Override
     public List<String> list(String folder) throws IOException {
-        Path path = root.resolve(folder);
-        if (!Files.isDirectory(path)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(path)) {
-            return files.filter(Files::isRegularFile)
+        // A file or folder that cannot be read must cause a failure, and not look as if it were absent.
+        try (Stream<Path> files = Files.list(root.resolve(folder))) {
+            return files.filter(file -> !Files.isDirectory(file))
                     .map(file -> file.getFileName().toString())
                     .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
         }
     }
 
@@ -78,7 +84,7 @@ final class FolderStore implements BackupStore {
         DurableDirectory.createPrivate(root);
         Path path = root.resolve(folder);
         DurableDirectory.create(path);
-        return path.resolve("unfinished.tmp");
+        return path.resolve(UNFINISHED);
     }
 
     @Override

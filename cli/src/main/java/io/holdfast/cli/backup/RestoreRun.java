@@ -49,7 +49,7 @@ final class RestoreRun {
     /** Topics and groups that the cluster already has, of those to restore. */
     List<String> inTheWay() {
         Set<String> names = new HashSet<>(choice.topics().values());
-        List<String> found = client.topics().list().stream()
+        List<String> found = client.backups().topics().stream()
                 .map(Topic::name)
                 .filter(names::contains)
                 .map(name -> "topic " + name)
@@ -68,7 +68,7 @@ final class RestoreRun {
     void run() throws IOException {
         Map<String, List<Long>> ends = new LinkedHashMap<>();
         List<Parallel.Task> tasks = new ArrayList<>();
-        Set<String> present = client.topics().list().stream().map(Topic::name).collect(Collectors.toSet());
+        Set<String> present = client.backups().topics().stream().map(Topic::name).collect(Collectors.toSet());
         for (TopicPart topic : choice.parts()) {
             String name = choice.newName(topic.name());
             TopicConfig config = config(topic);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param time when the backup started, ISO 8601. Group positions are from then; the ends of partitions are a little later
  * @param consumerGroups called {@code streamGroups} in the first backups
  * @param scheduled scheduled records, by topic
+ * @param partial whether the backup has only what its user may see; false in backups of version 0.1, which did not check
  */
 record Snapshot(
         String time,
@@ -22,7 +23,9 @@ record Snapshot(
 
         @JsonAlias("streamGroups") List<ConsumerGroupPart> consumerGroups,
 
-        Map<String, ScheduledPart> scheduled) {
+        Map<String, ScheduledPart> scheduled,
+
+@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial) {
 
     /**
      * @param settings in the form of a file for holdfast apply

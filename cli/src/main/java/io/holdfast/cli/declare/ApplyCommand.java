@@ -1,5 +1,6 @@
 package io.holdfast.cli.declare;
 
+import io.holdfast.cli.security.Visibility;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.declare.DeclaredChanges.Change;
@@ -49,6 +50,10 @@ public final class ApplyCommand implements Callable<Integer> {
         ClusterFile wanted = ClusterFile.parse(yaml, file.equals(STDIN) ? "the input" : file);
         int failed = 0;
         try (HoldfastClient client = connect.connect()) {
+            Visibility visibility = Visibility.of(client);
+            if (plan && !visibility.isComplete()) {
+                Output.error("the plan may name topics or groups as new that exist: " + visibility.lack());
+            }
             DeclaredChanges changes = DeclaredChanges.between(client, wanted);
             for (Change change : changes.changes()) {
                 try {

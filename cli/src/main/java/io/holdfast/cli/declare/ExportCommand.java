@@ -1,5 +1,7 @@
 package io.holdfast.cli.declare;
 
+import picocli.CommandLine.Option;
+import io.holdfast.cli.security.Visibility;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.ConnectOptions;
@@ -32,9 +34,16 @@ public final class ExportCommand implements Callable<Integer> {
     @Mixin
     ConnectOptions connect = new ConnectOptions();
 
+    @Option(names = "--partial", description = "Print only the topics and groups that the user may see. Without it, the"
+    + " command fails unless the user may describe all topics and groups.")
+    boolean partial;
+
     @Override
     public Integer call() throws IOException {
         try (HoldfastClient client = connect.connect()) {
+            if (!partial) {
+                Visibility.of(client).requireComplete("the export");
+            }
             Output.text(of(client).toYaml());
         }
         return 0;
@@ -52,6 +61,9 @@ public final class ExportCommand implements Callable<Integer> {
             }
         }
         for (QueueGroup group : groups) {
+            if (!file.topics().containsKey(group.topic())) {
+                Output.error("left out queue group " + group.name() + ", because its topic " + group.topic() + " is left out");
+            }
             file.queueGroups()
                     .computeIfAbsent(group.topic(), topic -> new LinkedHashMap<>())
                     .put(group.name(), settings(group.config()));

@@ -1,5 +1,6 @@
 package io.holdfast.cli.local;
 
+import java.nio.file.LinkOption;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +53,7 @@ public final class LocalCluster {
             return;
         }
         try (Stream<Path> files = Files.list(folder)) {
-            files.filter(file -> !file.endsWith("lost+found")).findFirst().ifPresent(file -> {
+            files.filter(file -> !IncidentalFiles.contains(file.getFileName().toString())).findFirst().ifPresent(file -> {
                 throw new IllegalArgumentException("choose an empty folder with --dir: " + folder
                         + " has other files in it, such as " + file.getFileName());
             });
@@ -265,7 +266,26 @@ public final class LocalCluster {
     /** Deletes a folder and everything in it. Has no effect if it does not exist. */
     public static void deleteTree(Path tree) {
         try {
-            DurableDirectory.deleteTree(tree);
+            if (!Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {
+                DurableDirectory.deleteTree(tree);
+                return;
+            }
+            boolean keepsFolder = false;
+            try (Stream<Path> files = Files.list(tree)) {
+                for (Path file : files.toList()) {
+                    // The root of a volume has folders that are not ours, such as snapshots.
+                    if (Files.isDirectory(file) && IncidentalFiles.contains(file.getFileName().toString())) {
+                        keepsFolder = true;
+                    } else if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+                        DurableDirectory.deleteTree(file);
+                    } else {
+                        Files.deleteIfExists(file);
+                    }
+                }
+            }
+            if (!keepsFolder) {
+                DurableDirectory.deleteTree(tree);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

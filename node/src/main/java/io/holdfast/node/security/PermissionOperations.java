@@ -88,8 +88,11 @@ final class PermissionOperations {
 
     private static void check(Permission permission) {
         String grantee = permission.getGrantee();
-        UserChanges.checkName(
-                "the grantee", grantee.startsWith(Users.ROLE) ? grantee.substring(Users.ROLE.length()) : grantee);
+        if (grantee.startsWith(Users.ROLE)) {
+            UserChanges.checkRole(grantee.substring(Users.ROLE.length()));
+        } else {
+            UserChanges.checkUser(grantee);
+        }
         checkMeaning(permission.getAction(), permission.getResourceType(), permission.getResource());
     }
 
@@ -157,6 +160,7 @@ final class PermissionOperations {
                 .setAllowed(decision.isAllowed())
                 .setReason(decision.reason())
                 .setUser(principal.name())
+.setUnenforced(!node.access().isEnforced())
                 .build());
     }
 }

@@ -1,5 +1,8 @@
 package io.holdfast.node.security;
 
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Users;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.DeleteUserCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -20,6 +23,10 @@ import java.util.regex.Pattern;
  */
 public final class UserChanges {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@-]{1,100}");
+    /** Also the subjects of identity providers. Without the characters that end a cookie, separate a list or are a wildcard. */
+    private static final Pattern USER_NAME = Pattern.compile("[a-zA-Z0-9._@:|/+=#'~-]{1,255}");
+
+    private static final int SUBJECTS_LEVEL = 2;
     private static final long NEW = 0;
 
     private final NodeContext node;
@@ -28,14 +35,34 @@ public final class UserChanges {
         this.node = node;
     }
 
-    static void checkName(String what, String name) {
+    static void checkRole(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw Refusal.invalid("name " + what + " with 1 to 100 characters of a-z A-Z 0-9 . _ - @");
+            throw Refusal.invalid("name a role with 1 to 100 characters of a-z A-Z 0-9 . _ - @");
+        }
+    }
+
+    static void checkUser(String name) {
+        if (!USER_NAME.matcher(name).matches()) {
+            throw Refusal.invalid("name a user with 1 to 255 characters of a-z A-Z 0-9 . _ - @ : | / + = # ' ~");
+        }
+        if (name.regionMatches(true, 0, Users.ROLE, 0, Users.ROLE.length())) {
+            throw Refusal.invalid("choose another name for the user: '" + Users.ROLE + "' begins the name of a role");
+        }
+    }
+
+    private static void checkStorable(MetadataImage image, UserRow user) {
+        if (!NAME.matcher(user.getName()).matches()) {
+            FeatureLevel.require(image, SUBJECTS_LEVEL, "a user name with other characters than a-z A-Z 0-9 . _ - @, or more than 100,");
+        }
+        if (user.getName().contains(":") && user.getCredentialsCount() > 0) {
+            throw Refusal.invalid("use a token, an API key or a certificate: a user with a colon in its name cannot log in"
+                    + " with a password");
         }
     }
 
     /** Fails with USER_EXISTS if there is a user with this name. */
     CompletableFuture<UserRow> create(RequestContext context, UserRow user) {
+        checkStorable(node.state().image(), user);
         return submit(context, putUser(user, NEW), user.getName()).thenApply(reply -> {
             if (reply.getResult() == MetadataResult.METADATA_RESULT_USER_EXISTS) {
                 throw Refusal.of(
@@ -80,7 +107,7 @@ public final class UserChanges {
     /** The same, but creates the user if it does not exist. */
     public CompletableFuture<UserRow> changeOrCreate(
             RequestContext context, String name, UnaryOperator<UserRow> change) {
-        checkName("a user", name);
+        checkUser(name);
         return change(context, name, true, change);
     }
 
@@ -92,7 +119,9 @@ public final class UserChanges {
                 throw notFound(name);
             }
             UserRow row = before == null ? UserRow.newBuilder().setName(name).build() : before;
-            return submit(context, putUser(change.apply(row), row.getVersion()), name)
+            UserRow after = change.apply(row);
+            checkStorable(image, after);
+            return submit(context, putUser(after, row.getVersion()), name)
                     .thenCompose(reply -> switch (reply.getResult()) {
                         case METADATA_RESULT_VERSION_MISMATCH, METADATA_RESULT_USER_EXISTS ->
                             change(context, name, creates, change);

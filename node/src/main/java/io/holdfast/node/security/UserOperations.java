@@ -72,8 +72,8 @@ public final class UserOperations {
     }
 
     private CompletableFuture<CreateUserResponse> createUser(RequestContext context, CreateUserRequest request) {
-        UserChanges.checkName("a user", request.getName());
-        request.getRolesList().forEach(role -> UserChanges.checkName("a role", role));
+        UserChanges.checkUser(request.getName());
+        request.getRolesList().forEach(UserChanges::checkRole);
         UserRow.Builder user = UserRow.newBuilder()
                 .setName(request.getName())
                 .addAllRoles(new LinkedHashSet<>(request.getRolesList()));
@@ -98,7 +98,7 @@ public final class UserOperations {
     }
 
     private CompletableFuture<UpdateUserResponse> updateUser(RequestContext context, UpdateUserRequest request) {
-        request.getAddRolesList().forEach(role -> UserChanges.checkName("a role", role));
+        request.getAddRolesList().forEach(UserChanges::checkRole);
         if (request.hasLimits() || request.getUpdateMask().getPathsCount() > 0) {
             UpdateMask.check(request.getUpdateMask(), UserLimits.class);
         }

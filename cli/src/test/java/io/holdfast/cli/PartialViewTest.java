@@ -1,0 +1,55 @@
+package io.holdfast.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.node.Node;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a user sees of a cluster does not pass for the whole cluster. */
+class PartialViewTest {
+    private static final String ROBOT = "system:serviceaccount:ops:backup";
+
+    private final String host = OneNode.newHost();
+
+    @TempDir
+    Path folder;
+
+    private CommandRun run(String user, int code, String... command) {
+        List<String> all = new ArrayList<>(List.of(command));
+        all.addAll(List.of("--address", host + ":7400", "--certificates", folder.resolve(user).toString()));
+        CommandRun run = CommandRun.of(all.toArray(String[]::new));
+        assertThat(run.code()).as(run.err()).isEqualTo(code);
+        return run;
+    }
+
+    @Test
+    void shouldFailUnlessAPartWasAskedFor(@TempDir Path data, @TempDir Path backups) throws Exception {
+        CommandRun.output("certificate", "create", "--out", folder.toString(), host, "--user", "admin", "--user", ROBOT);
+        String place = backups.toString();
+        try (Node node = OneNode.start(data, host, "security.certificates=" + folder)) {
+            run("admin", 0, "topic", "create", "orders");
+            run("admin", 0, "user", "create", ROBOT);
+            run("admin", 0, "permission", "grant", ROBOT, "describe", "--cluster");
+            run("admin", 0, "permission", "grant", ROBOT, "consume", "public.*");
+
+            assertThat(run(ROBOT, 1, "backup", "create", place).err()).contains("all topics and groups", "--partial");
+            assertThat(run(ROBOT, 1, "export").out()).isEmpty();
+            run(ROBOT, 0, "export", "--partial");
+            assertThat(new String(run(ROBOT, 0, "doctor").out(), UTF_8)).contains("only a part of the cluster");
+            assertThat(run(ROBOT, 0, "backup", "create", place, "--partial").err()).contains("is partial");
+            assertThat(CommandRun.of("backup", "verify", place).err()).contains("is partial");
+            assertThat(run("admin", 2, "backup", "restore", place).err()).contains("add --partial");
+            run("admin", 0, "backup", "restore", place, "--partial");
+
+            run("admin", 0, "permission", "grant", ROBOT, "consume", "*");
+            assertThat(run(ROBOT, 1, "backup", "create", place).err()).contains("all groups");
+            run("admin", 0, "permission", "grant", ROBOT, "describe", "--group", "*");
+            assertThat(run(ROBOT, 0, "backup", "create", place).err()).doesNotContain("partial");
+        }
+    }
+}

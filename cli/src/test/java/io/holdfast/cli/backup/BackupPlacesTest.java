@@ -1,0 +1,135 @@
+package io.holdfast.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.cli.Main;
+import io.holdfast.cli.local.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Folders and buckets as volumes, consoles and other stores than Amazon's provide them. */
+@Timeout(300)
+class BackupPlacesTest {
+    private static final Map<String, String> MADE_UP = Map.of(
+            "aws.accessKeyId", "made-up",
+            "aws.secretAccessKey", "made-up",
+            "aws.region", "us-east-1",
+            "aws.disableEc2Metadata", "true");
+
+    @TempDir
+    Path folder;
+
+    private FakeBucket bucket;
+
+    @BeforeEach
+    void start() throws IOException {
+        MADE_UP.forEach(System::setProperty);
+        bucket = new FakeBucket();
+    }
+
+    @AfterEach
+    void stop() {
+        bucket.close();
+        MADE_UP.keySet().forEach(System::clearProperty);
+    }
+
+    private BackupStore store() throws IOException {
+        return new BucketStore("s3://b/main", bucket.endpoint(), Duration.ofHours(1));
+    }
+
+    private void assertOneHolderAtATime() throws IOException {
+        try (BackupStore store = store()) {
+            try (BackupStore.Hold hold = store.hold()) {
+                hold.check();
+                assertThatThrownBy(store::hold).hasMessageContaining("another backup");
+            }
+            assertThat(bucket.objects).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldRecognizeItsLockAfterALostAnswer() throws IOException {
+        bucket.losesAnswers = true;
+        assertOneHolderAtATime();
+    }
+
+    @Test
+    void shouldLockWithoutConditionalWrites() throws IOException {
+        bucket.refusesConditions = true;
+        assertOneHolderAtATime();
+    }
+
+    @Test
+    void shouldRenewAfterLostAnswers() throws Exception {
+        bucket.losesAnswers = true;
+        try (BackupStore store = new BucketStore("s3://b/main", bucket.endpoint(), Duration.ofSeconds(2));
+                BackupStore.Hold hold = store.hold()) {
+            while (bucket.writes.get() < 3) {
+                Thread.sleep(20);
+            }
+            assertThat(bucket.objects).containsOnlyKeys("main/lock");
+        }
+    }
+
+    @Test
+    void shouldTakeFolderMarkersForEmpty() throws IOException {
+        List.of("main/", "main/.bzEmpty", "main/old/", "main/old_$folder$").forEach(key -> bucket.objects.put(key, ""));
+        try (BackupStore store = store()) {
+            BackupFolder.checkUsable(store, "cluster");
+            bucket.objects.put("main/photos/cat.jpg", "cat");
+            assertThatThrownBy(() -> BackupFolder.checkUsable(store, "cluster")).hasMessageContaining("photos/cat.jpg");
+        }
+    }
+
+    @Test
+    void shouldTakeAFreshVolumeForEmptyAndKeepItsFolders() throws IOException {
+        Files.createDirectory(folder.resolve("lost+found"));
+        Files.createDirectory(folder.resolve(".snapshot"));
+        Files.createFile(folder.resolve(".DS_Store"));
+        LocalCluster.checkIsOurs(folder, "marker");
+        BackupFolder.openFor(new FolderStore(folder), "cluster");
+        assertThat(Main.execute("backup", "verify", folder.toString())).as("without a finished backup").isEqualTo(1);
+
+        LocalCluster.deleteTree(folder);
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("lost+found", ".snapshot");
+    }
+
+    @Test
+    void shouldUseTheRoleOfAServiceAccountAndTheRegionOfTheProfile() throws Exception {
+        Path output = folder.resolve("output");
+        ProcessBuilder command = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Main.class.getName(),
+                        "backup", "list", "s3://b/main", "--s3-endpoint", bucket.endpoint().toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        command.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        command.environment().putAll(Map.of(
+                "AWS_EC2_METADATA_DISABLED", "true",
+                "AWS_ENDPOINT_URL_STS", bucket.endpoint().toString(),
+                "AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/made-up",
+                "AWS_WEB_IDENTITY_TOKEN_FILE", file("token", "made-up"),
+                "AWS_SHARED_CREDENTIALS_FILE", file("credentials", ""),
+                "AWS_CONFIG_FILE", file("config", "[default]\nregion = eu-north-1\n")));
+
+        command.start().waitFor();
+
+        assertThat(Files.readString(output)).contains("contains no backups");
+        assertThat(bucket.authorizations).isNotEmpty()
+                .allSatisfy(header -> assertThat(header).contains(FakeBucket.ROLE_KEY, "/eu-north-1/s3/"));
+    }
+
+    private String file(String name, String content) throws IOException {
+        return Files.writeString(folder.resolve(name), content).toString();
+    }
+}

@@ -1,0 +1,92 @@
+package io.holdfast.cli.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The bucket {@code b} and Amazon's token service on loopback, with faults that real stores have. */
+final class FakeBucket implements AutoCloseable {
+    static final String ROLE_KEY = "made-up-key-of-role";
+
+    final Map<String, String> objects = new ConcurrentSkipListMap<>();
+    final List<String> authorizations = new CopyOnWriteArrayList<>();
+    final AtomicInteger writes = new AtomicInteger();
+    volatile boolean losesAnswers;
+    volatile boolean refusesConditions;
+
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+    FakeBucket() throws IOException {
+        server.createContext("/b", this::bucket);
+        server.createContext("/", FakeBucket::assumeRole);
+        server.start();
+    }
+
+    URI endpoint() {
+        return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    }
+
+    private static void assumeRole(HttpExchange call) throws IOException {
+        call.getRequestBody().readAllBytes();
+        answer(call, 200, """
+                <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+                <AccessKeyId>%s</AccessKeyId><SecretAccessKey>made-up</SecretAccessKey><SessionToken>made-up</SessionToken>
+                <Expiration>2999-01-01T00:00:00Z</Expiration>
+                </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""".formatted(ROLE_KEY));
+    }
+
+    private void bucket(HttpExchange call) throws IOException {
+        authorizations.add(call.getRequestHeaders().getFirst("Authorization"));
+        String key = call.getRequestURI().getPath().replaceFirst("/b/?", "");
+        String body = new String(call.getRequestBody().readAllBytes(), UTF_8)
+                .replaceAll("[0-9a-f]+;chunk-signature=\\w+\r\n|\r\n", "");
+        String match = call.getRequestHeaders().getFirst("If-Match");
+        boolean mustBeNew = call.getRequestHeaders().containsKey("If-None-Match");
+        if (key.isEmpty()) {
+            StringBuilder list = new StringBuilder("<ListBucketResult>");
+            objects.keySet().forEach(name -> list.append("<Contents><Key>" + name + "</Key></Contents>"));
+            answer(call, 200, list + "</ListBucketResult>");
+        } else if (refusesConditions && (mustBeNew || match != null)) {
+            answer(call, 501, "");
+        } else if ((mustBeNew && objects.containsKey(key)) || (match != null && !match.equals(tag(key)))) {
+            answer(call, 412, "");
+        } else if (call.getRequestMethod().equals("PUT")) {
+            objects.put(key, body);
+            writes.incrementAndGet();
+            answer(call, losesAnswers ? 500 : 200, "");
+        } else if (call.getRequestMethod().equals("DELETE")) {
+            objects.remove(key);
+            answer(call, 204, "");
+        } else {
+            call.getResponseHeaders().add("ETag", tag(key));
+            call.getResponseHeaders().add("Last-Modified", "Tue, 01 Jan 2999 00:00:00 GMT");
+            answer(call, objects.containsKey(key) ? 200 : 404, objects.getOrDefault(key, ""));
+        }
+    }
+
+    private String tag(String key) {
+        return "\"" + objects.getOrDefault(key, "").hashCode() + "\"";
+    }
+
+    private static void answer(HttpExchange call, int status, String text) throws IOException {
+        byte[] body = text.getBytes(UTF_8);
+        call.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+        call.getResponseBody().write(body);
+        call.close();
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
