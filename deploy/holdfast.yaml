@@ -26,6 +26,7 @@ listen:
   # Further names by which browsers and programs reach the HTTP port, separated by commas, such as the name of a reverse proxy.
   # Without security.certificates, the node refuses other names that a site on the internet could own. It knows node.host, and
   # names that exist only in private networks, such as node-1 or log.prod.svc.
+  # Pages under these names may send requests through a proxy. Write NAME:PORT for a proxy without TLS on another port than 80.
   http-hosts: ""
   # gRPC between nodes. Without security.certificates, anyone who can connect to this port can change everything.
   node-port: 7403
@@ -159,6 +160,8 @@ security:
     audience: holdfast
     # Claim with the name of the user. The user must exist.
     user-claim: sub
+    # Is put before that name, such as "sso.". Without a prefix, the token of a subject named admin is the user admin.
+    user-prefix: ""
 
 shutdown:
   # How long a stopping node tries to transfer the leadership of its partitions.

@@ -1,10 +1,10 @@
 package io.holdfast.cli;
 
-import java.util.ArrayList;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 

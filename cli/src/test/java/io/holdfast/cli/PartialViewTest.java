@@ -21,7 +21,11 @@ class PartialViewTest {
 
     private CommandRun run(String user, int code, String... command) {
         List<String> all = new ArrayList<>(List.of(command));
-        all.addAll(List.of("--address", host + ":7400", "--certificates", folder.resolve(user).toString()));
+        all.addAll(List.of(
+                "--address",
+                host + ":7400",
+                "--certificates",
+                folder.resolve(user).toString()));
         CommandRun run = CommandRun.of(all.toArray(String[]::new));
         assertThat(run.code()).as(run.err()).isEqualTo(code);
         return run;
@@ -29,7 +33,8 @@ class PartialViewTest {
 
     @Test
     void shouldFailUnlessAPartWasAskedFor(@TempDir Path data, @TempDir Path backups) throws Exception {
-        CommandRun.output("certificate", "create", "--out", folder.toString(), host, "--user", "admin", "--user", ROBOT);
+        CommandRun.output(
+                "certificate", "create", "--out", folder.toString(), host, "--user", "admin", "--user", ROBOT);
         String place = backups.toString();
         try (Node node = OneNode.start(data, host, "security.certificates=" + folder)) {
             run("admin", 0, "topic", "create", "orders");
@@ -41,9 +46,10 @@ class PartialViewTest {
             assertThat(run(ROBOT, 1, "export").out()).isEmpty();
             run(ROBOT, 0, "export", "--partial");
             assertThat(new String(run(ROBOT, 0, "doctor").out(), UTF_8)).contains("only a part of the cluster");
-            assertThat(run(ROBOT, 0, "backup", "create", place, "--partial").err()).contains("is partial");
+            assertThat(run(ROBOT, 0, "backup", "create", place, "--partial").err())
+                    .contains("is partial");
             assertThat(CommandRun.of("backup", "verify", place).err()).contains("is partial");
-            assertThat(run("admin", 2, "backup", "restore", place).err()).contains("add --partial");
+            assertThat(run("admin", 3, "backup", "restore", place).err()).contains("add --partial");
             run("admin", 0, "backup", "restore", place, "--partial");
 
             run("admin", 0, "permission", "grant", ROBOT, "consume", "*");

@@ -3,6 +3,8 @@ package io.holdfast.client;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.holdfast.pem.Identity;
+import io.holdfast.pem.PemFile;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 
 /**
  * Encryption of a client's connections with the files of a folder: {@code ca.crt}, which signs the certificates of the nodes, and
@@ -37,7 +40,7 @@ final class ClientTls {
             }
             context = GrpcSslContexts.configure(builder, SslProvider.JDK).build();
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("check the certificates in " + folder + ": " + e, e);
+            throw new IllegalArgumentException("check the certificates in " + folder + ": " + e.getMessage(), e);
         }
     }
 
@@ -46,9 +49,10 @@ final class ClientTls {
     }
 
     private void load() throws IOException, GeneralSecurityException {
-        trust.updateTrustCredentials(authority.toFile());
+        trust.updateTrustCredentials(PemFile.read(authority).certificates().toArray(X509Certificate[]::new));
         if (hasCertificate()) {
-            keys.updateIdentityCredentials(certificate.toFile(), key.toFile());
+            Identity identity = Identity.read(certificate, key);
+            keys.updateIdentityCredentials(identity.chain().toArray(X509Certificate[]::new), identity.key());
         }
     }
 

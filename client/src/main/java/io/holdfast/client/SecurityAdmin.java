@@ -36,7 +36,7 @@ public final class SecurityAdmin {
     /**
      * Creates a user. It may do nothing until it has permissions.
      *
-     * @param name 1 to 100 characters of a-z A-Z 0-9 . _ - @
+     * @param name 1 to 100 characters of a-z A-Z 0-9 . _ - @. From feature level 2 on: up to 255, and also : | / + = # ' ~
      * @param password at least 8 characters; null for a user that has a certificate or API keys
      * @throws HoldfastException USER_EXISTS if there is a user with this name
      */
@@ -164,8 +164,11 @@ public final class SecurityAdmin {
     public boolean seesAll(Permission.ResourceType type) {
         CheckPermissionResponse response =
                 ask(null, Permission.Action.DESCRIBE, type, type == Permission.ResourceType.CLUSTER ? "" : "*");
-        // Nodes of version 0.1 do not send unenforced. They answer a caller without a name only if they enforce nothing.
-        return response.getAllowed() || response.getUnenforced() || response.getUser().isEmpty();
+        // Nodes of version 0.1 do not send unenforced. They answer a caller without a name only if they enforce
+        // nothing.
+        return response.getAllowed()
+                || response.getUnenforced()
+                || response.getUser().isEmpty();
     }
 
     private CheckPermissionResponse ask(

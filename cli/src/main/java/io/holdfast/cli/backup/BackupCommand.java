@@ -44,9 +44,15 @@ public final class BackupCommand implements Runnable {
     @Command(
             mixinStandardHelpOptions = true,
             description = "Backs up the whole cluster while it runs. Run it as often as you like.")
-    int create(@Mixin ConnectOptions connect, @Mixin PlaceOptions place,
- @Option(names = "--partial", description = "Back up only the topics and groups that the user may see. Without it, the"
- + " backup fails unless the user may describe all topics and groups.") boolean partial) throws IOException {
+    int create(
+            @Mixin ConnectOptions connect,
+            @Mixin PlaceOptions place,
+            @Option(
+                            names = "--partial",
+                            description = "Back up only the topics and groups that the user may see. Without it, the"
+                                    + " backup fails unless the user may describe all topics and groups.")
+                    boolean partial)
+            throws IOException {
         try (HoldfastClient client = connect.connect();
                 BackupStore store = place.open()) {
             String cluster = client.cluster().describe().id();
@@ -188,7 +194,8 @@ public final class BackupCommand implements Runnable {
                             description = "Copies of each partition. Default: as in the backup.")
                     @Nullable
                     Integer replicas,
-            @Option(names = "--partial", description = "Also accept a backup that was made with --partial.") boolean partial,
+            @Option(names = "--partial", description = "Also accept a backup that was made with --partial.")
+                    boolean partial,
             @Option(names = "--resume", description = "Continue an interrupted restore.") boolean resume,
             @Option(names = "--plan", description = "Only print what would change.") boolean plan)
             throws IOException {
@@ -202,7 +209,8 @@ public final class BackupCommand implements Runnable {
             RestoreChoice whole = RestoreChoice.choose(all, at, only == null);
             for (Snapshot used : List.of(whole.records(), whole.groups())) {
                 if (used.partial() && !partial) {
-                    throw new ConfigException("add --partial, or choose another backup with --at: " + partialText(used));
+                    throw new ConfigException(
+                            "add --partial, or choose another backup with --at: " + partialText(used));
                 }
             }
             RestoreChoice choice = whole.of(names(whole.records(), only), replicas);

@@ -1,12 +1,11 @@
 package io.holdfast.cli.backup;
 
-import io.holdfast.cli.local.IncidentalFiles;
-import java.util.Optional;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
+import io.holdfast.cli.local.IncidentalFiles;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
@@ -76,7 +76,8 @@ final class BackupFolder {
         }
         Optional<String> other = store.anyFile();
         if (other.isPresent()) {
-            throw new ConfigException("name an empty folder: " + store + " has other files in it, such as " + other.get());
+            throw new ConfigException(
+                    "name an empty folder: " + store + " has other files in it, such as " + other.get());
         }
     }
 

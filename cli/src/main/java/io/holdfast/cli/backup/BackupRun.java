@@ -1,6 +1,5 @@
 package io.holdfast.cli.backup;
 
-import io.holdfast.cli.security.Visibility;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.backup.Snapshot.Committed;
@@ -11,6 +10,7 @@ import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.declare.ConfigText;
+import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupDescription;

@@ -1,6 +1,5 @@
 package io.holdfast.cli.backup;
 
-import java.util.Optional;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Where backups are kept: files with names such as {@code backups/x.json}. A file is complete and durable, or it does not exist. It never

@@ -1,13 +1,10 @@
 package io.holdfast.cli.backup;
 
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.core.ResponseBytes;
-import java.util.function.Predicate;
-import java.nio.charset.StandardCharsets;
-import io.holdfast.cli.Output;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.holdfast.cli.Output;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -15,12 +12,13 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -102,7 +100,8 @@ final class BucketHold implements BackupStore.Hold {
 
     private @Nullable Lock read() {
         try {
-            ResponseBytes<GetObjectResponse> object = s3.getObjectAsBytes(get -> get.bucket(bucket).key(key));
+            ResponseBytes<GetObjectResponse> object =
+                    s3.getObjectAsBytes(get -> get.bucket(bucket).key(key));
             return new Lock(object.asString(StandardCharsets.ISO_8859_1), object.response());
         } catch (S3Exception e) {
             if (e.statusCode() == NOT_FOUND) {
@@ -117,7 +116,8 @@ final class BucketHold implements BackupStore.Hold {
     }
 
     private boolean hasExpired(Lock lock) {
-        Instant now = lock.response.sdkHttpResponse()
+        Instant now = lock.response
+                .sdkHttpResponse()
                 .firstMatchingHeader("Date")
                 .map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date)))
                 .orElseThrow(() -> new ConfigException(place + " does not send its time"));
@@ -139,7 +139,9 @@ final class BucketHold implements BackupStore.Hold {
             if (hasConditions && isUnsupported(e)) {
                 hasConditions = false;
                 Output.error(place + " has no conditional writes: do not start two backups at the same time");
-            } else if (e.statusCode() != PRECONDITION_FAILED && e.statusCode() != CONFLICT && e.statusCode() != NOT_FOUND) {
+            } else if (e.statusCode() != PRECONDITION_FAILED
+                    && e.statusCode() != CONFLICT
+                    && e.statusCode() != NOT_FOUND) {
                 throw e;
             }
             return false;
@@ -148,7 +150,8 @@ final class BucketHold implements BackupStore.Hold {
 
     private static boolean isUnsupported(S3Exception e) {
         return e.statusCode() == NOT_IMPLEMENTED
-                || (e.awsErrorDetails() != null && "NotImplemented".equals(e.awsErrorDetails().errorCode()));
+                || (e.awsErrorDetails() != null
+                        && "NotImplemented".equals(e.awsErrorDetails().errorCode()));
     }
 
     private BucketHold renewing() {
@@ -200,7 +203,8 @@ final class BucketHold implements BackupStore.Hold {
             return;
         }
         try {
-            s3.deleteObject(delete -> delete.bucket(bucket).key(key).ifMatch(hasConditions ? lock.response.eTag() : null));
+            s3.deleteObject(
+                    delete -> delete.bucket(bucket).key(key).ifMatch(hasConditions ? lock.response.eTag() : null));
         } catch (S3Exception e) {
             if (isOwn(read())) { // fewer stores have conditions for deletions than for writes
                 s3.deleteObject(delete -> delete.bucket(bucket).key(key));

@@ -1,11 +1,6 @@
 package io.holdfast.cli.backup;
 
-import software.amazon.awssdk.profiles.ProfileProperty;
-import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.core.SdkSystemSetting;
 import io.holdfast.cli.local.IncidentalFiles;
-import java.util.Optional;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
@@ -17,13 +12,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -86,9 +86,11 @@ final class BucketStore implements BackupStore {
 
     /** The region as AWS tools find it: in the environment, then in the profile. */
     private static Optional<Region> configuredRegion() {
-        return SdkSystemSetting.AWS_REGION.getStringValue()
+        return SdkSystemSetting.AWS_REGION
+                .getStringValue()
                 .filter(name -> !name.isBlank())
-                .or(() -> Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION")).filter(name -> !name.isBlank()))
+                .or(() ->
+                        Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION")).filter(name -> !name.isBlank()))
                 .or(() -> ProfileFile.defaultProfileFile()
                         .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
                         .flatMap(profile -> profile.property(ProfileProperty.REGION)))
@@ -118,7 +120,9 @@ final class BucketStore implements BackupStore {
             if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) { // a long list follows
                 boolean hasSource = System.getenv("AWS_ROLE_ARN") != null || System.getenv("AWS_PROFILE") != null;
                 throw new ConfigException("no credentials for " + this + ": "
-                        + (hasSource ? e.getMessage() : "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"));
+                        + (hasSource
+                                ? e.getMessage()
+                                : "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"));
             }
             throw new IOException(this + name + ": " + e.getMessage(), e);
         }
@@ -131,15 +135,19 @@ final class BucketStore implements BackupStore {
 
     @Override
     public Optional<String> anyFile() throws IOException {
-        return call("", () -> s3.listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix)).contents().stream()
-                .map(object -> object.key().substring(prefix.length()))
-                .filter(name -> !isFolderMarker(name) && !name.equals(LOCK))
-                .findFirst());
+        return call(
+                "",
+                () -> s3.listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix)).contents().stream()
+                        .map(object -> object.key().substring(prefix.length()))
+                        .filter(name -> !isFolderMarker(name) && !name.equals(LOCK))
+                        .findFirst());
     }
 
     /** Consoles and file system drivers create a folder as an object with its name, or with a placeholder in it. */
     private static boolean isFolderMarker(String name) {
-        return name.isEmpty() || name.endsWith("/") || IncidentalFiles.contains(name.substring(name.lastIndexOf('/') + 1));
+        return name.isEmpty()
+                || name.endsWith("/")
+                || IncidentalFiles.contains(name.substring(name.lastIndexOf('/') + 1));
     }
 
     @Override

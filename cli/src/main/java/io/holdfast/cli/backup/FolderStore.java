@@ -1,18 +1,18 @@
 package io.holdfast.cli.backup;
 
-import java.nio.file.NoSuchFileException;
 import io.holdfast.cli.local.IncidentalFiles;
-import java.util.Optional;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Backups in a folder of this machine. */
@@ -28,8 +28,7 @@ final class FolderStore implements BackupStore {
     @Override
     public Hold hold() throws IOException {
         DurableDirectory.createPrivate(root);
-        FileChannel channel =
-                FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (channel.tryLock() == null) {
             channel.close();
             throw new ConfigException("wait: another backup is being made in " + root);

@@ -68,7 +68,8 @@ final class RestoreRun {
     void run() throws IOException {
         Map<String, List<Long>> ends = new LinkedHashMap<>();
         List<Parallel.Task> tasks = new ArrayList<>();
-        Set<String> present = client.backups().topics().stream().map(Topic::name).collect(Collectors.toSet());
+        Set<String> present =
+                client.backups().topics().stream().map(Topic::name).collect(Collectors.toSet());
         for (TopicPart topic : choice.parts()) {
             String name = choice.newName(topic.name());
             TopicConfig config = config(topic);

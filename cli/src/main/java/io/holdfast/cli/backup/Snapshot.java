@@ -25,7 +25,7 @@ record Snapshot(
 
         Map<String, ScheduledPart> scheduled,
 
-@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial) {
 
     /**
      * @param settings in the form of a file for holdfast apply

@@ -1,10 +1,10 @@
 package io.holdfast.cli.declare;
 
-import io.holdfast.cli.security.Visibility;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.declare.DeclaredChanges.Change;
 import io.holdfast.cli.declare.DeclaredChanges.ImpossibleChangeException;
+import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import java.io.IOException;

@@ -1,11 +1,10 @@
 package io.holdfast.cli.declare;
 
-import picocli.CommandLine.Option;
-import io.holdfast.cli.security.Visibility;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroup;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Prints the topics and groups of a cluster. */
 @Command(
@@ -34,8 +34,10 @@ public final class ExportCommand implements Callable<Integer> {
     @Mixin
     ConnectOptions connect = new ConnectOptions();
 
-    @Option(names = "--partial", description = "Print only the topics and groups that the user may see. Without it, the"
-    + " command fails unless the user may describe all topics and groups.")
+    @Option(
+            names = "--partial",
+            description = "Print only the topics and groups that the user may see. Without it, the"
+                    + " command fails unless the user may describe all topics and groups.")
     boolean partial;
 
     @Override
@@ -62,7 +64,8 @@ public final class ExportCommand implements Callable<Integer> {
         }
         for (QueueGroup group : groups) {
             if (!file.topics().containsKey(group.topic())) {
-                Output.error("left out queue group " + group.name() + ", because its topic " + group.topic() + " is left out");
+                Output.error("left out queue group " + group.name() + ", because its topic " + group.topic()
+                        + " is left out");
             }
             file.queueGroups()
                     .computeIfAbsent(group.topic(), topic -> new LinkedHashMap<>())

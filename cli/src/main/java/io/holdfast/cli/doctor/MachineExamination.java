@@ -3,6 +3,8 @@ package io.holdfast.cli.doctor;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.tls.CertificateFiles;
+import io.holdfast.node.tls.CertificateNames;
+import io.holdfast.node.tls.NodeCertificates;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -15,10 +17,12 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.cert.CertificateException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -59,17 +63,26 @@ final class MachineExamination {
             return;
         }
         try {
-            Instant expiry = CertificateFiles.find(folder, config.host()).expiry();
+            NodeCertificates certificates =
+                    CertificateFiles.find(folder, config.host()).read();
+            List<String> faults = new ArrayList<>(certificates.faults());
+            if (!CertificateNames.covers(certificates.identity().certificate(), config.host())) {
+                faults.add("node.crt lacks the alternative name " + config.host() + " (node.host)");
+            }
+            faults.forEach(fault -> findings.problem(
+                    "other nodes would refuse the certificates in " + folder + ": " + fault,
+                    "get new ones from your authority, or " + RENEW));
+            Instant expiry = certificates.expiry();
             String text = "the certificates in " + folder + " are valid until " + expiry;
             Instant now = Instant.now();
             if (expiry.isBefore(now)) {
                 findings.problem(text, RENEW);
             } else if (expiry.isBefore(now.plus(RENEW_BEFORE))) {
                 findings.warning(text, RENEW);
-            } else {
+            } else if (faults.isEmpty()) {
                 findings.fine(text);
             }
-        } catch (IOException | CertificateException | IllegalArgumentException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             findings.problem(
                     "the certificates in " + folder + " cannot be used: " + e.getMessage(),
                     "create them with: holdfast certificate create");
@@ -141,10 +154,16 @@ final class MachineExamination {
 
     private void ports() {
         Map<String, Integer> ports = Map.of(
-                "api", config.apiPort(),
-                "raft", config.raftPort(),
-                "http", config.httpPort(),
-                "node", config.nodePort());
+                "api",
+                config.apiPort(),
+                "raft",
+                config.raftPort(),
+                "http",
+                config.httpPort(),
+                "node",
+                config.nodePort(),
+                "kafka",
+                config.kafkaPort());
         boolean free = true;
         for (Map.Entry<String, Integer> port : ports.entrySet()) {
             if (port.getValue() == 0) {

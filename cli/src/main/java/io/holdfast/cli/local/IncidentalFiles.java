@@ -9,7 +9,8 @@ public final class IncidentalFiles {
             "lost\\+found|\\.snapshots?|\\.zfs|\\.Trash-\\d+|@eaDir|#recycle", // Linux and file servers
             "\\.DS_Store|\\._.*|\\.Trashes|\\.fseventsd|\\.Spotlight-V100|\\.TemporaryItems", // macOS
             "System Volume Information|\\$RECYCLE\\.BIN|Thumbs\\.db|desktop\\.ini", // Windows
-            "\\.keep|\\.gitkeep|\\.bzEmpty|\\.emptyFolderPlaceholder|.*_\\$folder\\$")); // keep an empty folder in existence
+            "\\.keep|\\.gitkeep|\\.bzEmpty|\\.emptyFolderPlaceholder|.*_\\$folder\\$")); // keep an empty folder
+    // in existence
 
     private IncidentalFiles() {}
 

@@ -1,10 +1,10 @@
 package io.holdfast.cli.local;
 
-import java.nio.file.LinkOption;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,10 +53,12 @@ public final class LocalCluster {
             return;
         }
         try (Stream<Path> files = Files.list(folder)) {
-            files.filter(file -> !IncidentalFiles.contains(file.getFileName().toString())).findFirst().ifPresent(file -> {
-                throw new IllegalArgumentException("choose an empty folder with --dir: " + folder
-                        + " has other files in it, such as " + file.getFileName());
-            });
+            files.filter(file -> !IncidentalFiles.contains(file.getFileName().toString()))
+                    .findFirst()
+                    .ifPresent(file -> {
+                        throw new IllegalArgumentException("choose an empty folder with --dir: " + folder
+                                + " has other files in it, such as " + file.getFileName());
+                    });
         }
     }
 
@@ -274,7 +276,8 @@ public final class LocalCluster {
             try (Stream<Path> files = Files.list(tree)) {
                 for (Path file : files.toList()) {
                     // The root of a volume has folders that are not ours, such as snapshots.
-                    if (Files.isDirectory(file) && IncidentalFiles.contains(file.getFileName().toString())) {
+                    if (Files.isDirectory(file)
+                            && IncidentalFiles.contains(file.getFileName().toString())) {
                         keepsFolder = true;
                     } else if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
                         DurableDirectory.deleteTree(file);

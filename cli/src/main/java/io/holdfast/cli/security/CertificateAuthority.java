@@ -2,6 +2,7 @@ package io.holdfast.cli.security;
 
 import com.google.common.net.InetAddresses;
 import io.holdfast.node.tls.CertificateNames;
+import io.holdfast.pem.Identity;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -10,14 +11,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.interfaces.EdECKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +51,6 @@ public final class CertificateAuthority {
     private static final Duration BEFORE_NOW = Duration.ofHours(1);
 
     private static final int SERIAL_BITS = 120;
-    private static final String SIGNATURE = "SHA256withECDSA";
 
     private final Path folder;
     private final X509Certificate certificate;
@@ -71,7 +69,8 @@ public final class CertificateAuthority {
         Path key = folder.resolve("ca.key");
         try {
             if (Files.exists(certificate) || Files.exists(key)) {
-                return new CertificateAuthority(folder, readCertificate(certificate), readKey(key));
+                Identity identity = Identity.read(certificate, key);
+                return new CertificateAuthority(folder, identity.certificate(), identity.key());
             }
             Files.createDirectories(folder);
             KeyPair pair = newKeys();
@@ -95,11 +94,12 @@ public final class CertificateAuthority {
 
     /** Whether there are files of this node or client. */
     public boolean has(String name) {
-        return Files.exists(folderOf(name));
+        return Files.exists(folderOf(name).resolve("node.crt"))
+                || Files.exists(folderOf(name).resolve("client.crt"));
     }
 
     private Path folderOf(String name) {
-        return folder.resolve(name.replace("*", "any"));
+        return folder.resolve(name.replace("*", "any").replace('/', '_'));
     }
 
     /**
@@ -169,8 +169,10 @@ public final class CertificateAuthority {
 
     private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey by)
             throws GeneralSecurityException, OperatorCreationException {
+        String algorithm =
+                by instanceof EdECKey edwards ? edwards.getParams().getName() : Identity.signatureAlgorithm(by);
         return new JcaX509CertificateConverter()
-                .getCertificate(builder.build(new JcaContentSignerBuilder(SIGNATURE).build(by)));
+                .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(by)));
     }
 
     private static KeyPair newKeys() throws GeneralSecurityException {
@@ -193,20 +195,6 @@ public final class CertificateAuthority {
 
     private static Date end(Duration life) {
         return Date.from(Instant.now().plus(life));
-    }
-
-    private static X509Certificate readCertificate(Path file) throws IOException, GeneralSecurityException {
-        try (var in = Files.newInputStream(file)) {
-            return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-        }
-    }
-
-    private static PrivateKey readKey(Path file) throws IOException, GeneralSecurityException {
-        String pem = Files.readString(file, StandardCharsets.US_ASCII)
-                .replaceAll("-----[A-Z ]+-----", "")
-                .replaceAll("\\s", "");
-        return KeyFactory.getInstance("EC")
-                .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem)));
     }
 
     /** Replaces the file atomically, so that a node always reads a complete one. Only the owner can read keys. */

@@ -22,7 +22,8 @@ public record Visibility(boolean allTopics, boolean allGroups) {
 
     /** How the user gets a complete view. */
     public String remedy() {
-        return "holdfast permission grant USER describe" + (allTopics ? "" : " '*'") + (allGroups ? "" : " --group '*'");
+        return "holdfast permission grant USER describe" + (allTopics ? "" : " '*'")
+                + (allGroups ? "" : " --group '*'");
     }
 
     /**

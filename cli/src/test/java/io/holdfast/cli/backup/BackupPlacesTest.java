@@ -98,7 +98,9 @@ class BackupPlacesTest {
         Files.createFile(folder.resolve(".DS_Store"));
         LocalCluster.checkIsOurs(folder, "marker");
         BackupFolder.openFor(new FolderStore(folder), "cluster");
-        assertThat(Main.execute("backup", "verify", folder.toString())).as("without a finished backup").isEqualTo(1);
+        assertThat(Main.execute("backup", "verify", folder.toString()))
+                .as("without a finished backup")
+                .isEqualTo(1);
 
         LocalCluster.deleteTree(folder);
         assertThat(folder.toFile().list()).containsExactlyInAnyOrder("lost+found", ".snapshot");
@@ -109,23 +111,32 @@ class BackupPlacesTest {
         Path output = folder.resolve("output");
         ProcessBuilder command = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Main.class.getName(),
-                        "backup", "list", "s3://b/main", "--s3-endpoint", bucket.endpoint().toString())
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "backup",
+                        "list",
+                        "s3://b/main",
+                        "--s3-endpoint",
+                        bucket.endpoint().toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         command.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
-        command.environment().putAll(Map.of(
-                "AWS_EC2_METADATA_DISABLED", "true",
-                "AWS_ENDPOINT_URL_STS", bucket.endpoint().toString(),
-                "AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/made-up",
-                "AWS_WEB_IDENTITY_TOKEN_FILE", file("token", "made-up"),
-                "AWS_SHARED_CREDENTIALS_FILE", file("credentials", ""),
-                "AWS_CONFIG_FILE", file("config", "[default]\nregion = eu-north-1\n")));
+        command.environment()
+                .putAll(Map.of(
+                        "AWS_EC2_METADATA_DISABLED", "true",
+                        "AWS_ENDPOINT_URL_STS", bucket.endpoint().toString(),
+                        "AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/made-up",
+                        "AWS_WEB_IDENTITY_TOKEN_FILE", file("token", "made-up"),
+                        "AWS_SHARED_CREDENTIALS_FILE", file("credentials", ""),
+                        "AWS_CONFIG_FILE", file("config", "[default]\nregion = eu-north-1\n")));
 
         command.start().waitFor();
 
         assertThat(Files.readString(output)).contains("contains no backups");
-        assertThat(bucket.authorizations).isNotEmpty()
+        assertThat(bucket.authorizations)
+                .isNotEmpty()
                 .allSatisfy(header -> assertThat(header).contains(FakeBucket.ROLE_KEY, "/eu-north-1/s3/"));
     }
 

@@ -103,8 +103,9 @@ public record NodeConfig(
      *
      * @param keys the identity provider's public keys (a JWK set): a file, or an address that begins with {@code https://}
      * @param userClaim claim that contains the user name
+     * @param userPrefix is put before that name
      */
-    public record Tokens(String keys, String issuer, String audience, String userClaim) {}
+    public record Tokens(String keys, String issuer, String audience, String userClaim, String userPrefix) {}
 
     static NodeConfig of(Map<Setting, String> values) {
         SettingValues read = new SettingValues(values);
@@ -229,7 +230,8 @@ public record NodeConfig(
                 keys,
                 read.text(Setting.SECURITY_TOKENS_ISSUER),
                 read.text(Setting.SECURITY_TOKENS_AUDIENCE),
-                read.text(Setting.SECURITY_TOKENS_USER_CLAIM));
+                read.text(Setting.SECURITY_TOKENS_USER_CLAIM),
+                read.text(Setting.SECURITY_TOKENS_USER_PREFIX));
         if (tokens.issuer.isEmpty() || tokens.audience.isEmpty() || tokens.userClaim.isEmpty()) {
             throw new ConfigException(
                     "set security.tokens.issuer, audience and user-claim, which determine the accepted tokens");

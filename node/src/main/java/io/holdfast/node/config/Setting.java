@@ -61,6 +61,7 @@ public enum Setting {
     SECURITY_TOKENS_ISSUER("security.tokens.issuer", ""),
     SECURITY_TOKENS_AUDIENCE("security.tokens.audience", "holdfast"),
     SECURITY_TOKENS_USER_CLAIM("security.tokens.user-claim", "sub"),
+    SECURITY_TOKENS_USER_PREFIX("security.tokens.user-prefix", ""),
     SHUTDOWN_TIMEOUT("shutdown.timeout", "10s");
 
     private final String key;

@@ -160,7 +160,7 @@ final class PermissionOperations {
                 .setAllowed(decision.isAllowed())
                 .setReason(decision.reason())
                 .setUser(principal.name())
-.setUnenforced(!node.access().isEnforced())
+                .setUnenforced(!node.access().isEnforced())
                 .build());
     }
 }

@@ -1,38 +1,39 @@
 package io.holdfast.node.security;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import com.google.common.util.concurrent.RateLimiter;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.holdfast.node.config.NodeConfig.Tokens;
 import java.io.Closeable;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
 import java.text.ParseException;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Checks JSON Web Tokens (RFC 7519) that an identity provider has signed: its signature by one of the provider's public keys, issuer,
- * audience and expiry. Reads the keys again every minute; a check never waits for the provider. Thread-safe.
+ * audience and expiry. Thread-safe.
  */
 public final class TokenVerifier implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(TokenVerifier.class);
-    private static final long REFRESH_SECONDS = 60;
-    private static final int FETCH_MS = 5_000;
-    private static final int KEYS_BYTES_MAX = 1 << 20;
+    private static final String GOOGLE = "https://accounts.google.com";
+    /** Of access and ID tokens (RFC 7519, RFC 9068). Providers sign other types too, such as logout+jwt, which are no logins. */
+    private static final Pattern TYPES =
+            Pattern.compile("(application/)?(jwt|at\\+jwt|jose)", Pattern.CASE_INSENSITIVE);
     /** The clock of the provider may be ahead of this node's. */
     private static final long CLOCKS_APART_MS = 1000L * DefaultJWTClaimsVerifier.DEFAULT_MAX_CLOCK_SKEW_SECONDS;
 
@@ -50,55 +51,78 @@ public final class TokenVerifier implements Closeable {
 
     private final Tokens settings;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-    private volatile JWKSet keys = new JWKSet();
-    private final ScheduledExecutorService refresher = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "token-keys");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ProviderKeys keys;
+    private final RateLimiter logged = RateLimiter.create(0.1);
 
     public TokenVerifier(Tokens settings) {
-        this.settings = settings;
-        JWKSource<SecurityContext> source = (selector, context) -> selector.select(keys);
-        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, source));
-        processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
-                settings.audience(),
-                new JWTClaimsSet.Builder().issuer(settings.issuer()).build(),
-                Set.of("exp", settings.userClaim())));
-        refresh();
-        refresher.scheduleWithFixedDelay(this::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+        this(settings, System::nanoTime);
     }
 
-    private void refresh() {
-        String from = settings.keys();
-        try {
-            keys = from.startsWith("https://")
-                    ? JWKSet.load(URI.create(from).toURL(), FETCH_MS, FETCH_MS, KEYS_BYTES_MAX)
-                    : JWKSet.load(Path.of(from).toFile());
-        } catch (IOException | ParseException | RuntimeException e) {
-            LOG.warn("the node keeps {} old keys for tokens: cannot read {}: {}", keys.size(), from, e.toString());
-        }
+    TokenVerifier(Tokens settings, LongSupplier nanos) {
+        this.settings = settings;
+        this.keys = new ProviderKeys(settings.keys(), nanos);
+        JWKSource<SecurityContext> source = (selector, context) -> selector.select(keys.current());
+        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, source));
+        processor.setJWSTypeVerifier((type, context) -> {
+            if (type != null && !TYPES.matcher(type.getType()).matches()) {
+                throw new BadJWTException("its type is not that of an access token");
+            }
+        });
+        processor.setJWTClaimsSetVerifier(
+                new DefaultJWTClaimsVerifier<>(settings.audience(), null, Set.of("exp", settings.userClaim())));
     }
 
     /** The user that a token was issued for, and until when the token is valid. */
     record Holder(String user, long expiresMs) {}
 
-    /** Null if the token is not valid. */
+    /**
+     * Null if the token is not valid.
+     *
+     * @throws io.holdfast.consensus.Refusal OVERLOADED if the token has an unknown key, and the provider is slow
+     */
     @Nullable
     Holder holderOf(String token) {
         try {
-            JWTClaimsSet claims = processor.process(token, null);
+            JWTClaimsSet claims = verified(SignedJWT.parse(token));
+            String user = claims.getStringClaim(settings.userClaim());
+            if (user == null || user.isEmpty()) {
+                throw new BadJWTException("it names no user");
+            }
+            // With some providers, people can enter any address.
+            if (settings.userClaim().equals("email")
+                    && String.valueOf(claims.getClaim("email_verified")).equals("false")) {
+                throw new BadJWTException("its email address is not verified");
+            }
             return new Holder(
-                    claims.getStringClaim(settings.userClaim()),
-                    claims.getExpirationTime().getTime() + CLOCKS_APART_MS);
+                    settings.userPrefix() + user, claims.getExpirationTime().getTime() + CLOCKS_APART_MS);
         } catch (ParseException | BadJOSEException | JOSEException e) {
-            LOG.debug("refused a token: {}", e.toString());
+            if (logged.tryAcquire()) {
+                String cause = CharMatcher.javaIsoControl().removeFrom(String.valueOf(e.getMessage()));
+                LOG.info("refused a token: {}", Ascii.truncate(cause, 200, "..."));
+            }
             return null;
+        }
+    }
+
+    private JWTClaimsSet verified(SignedJWT token) throws ParseException, BadJOSEException, JOSEException {
+        String issuer = token.getJWTClaimsSet().getIssuer();
+        // Google documents both forms of its name.
+        if (!settings.issuer().equals(issuer)
+                && !(settings.issuer().equals(GOOGLE) && GOOGLE.equals("https://" + issuer))) {
+            throw new BadJWTException("its issuer is not " + settings.issuer() + " but " + issuer);
+        }
+        try {
+            return processor.process(token, null);
+        } catch (BadJWTException wrongClaims) {
+            throw wrongClaims;
+        } catch (BadJOSEException unknownKey) {
+            keys.readForUnknownKey();
+            return processor.process(token, null);
         }
     }
 
     @Override
     public void close() {
-        refresher.shutdownNow();
+        keys.close();
     }
 }

@@ -98,11 +98,11 @@ public final class UserAuthenticator implements Authenticator {
         if (authorization == null) {
             return Caller.proven(byCertificate(tls));
         }
-        if (authorization.startsWith(BASIC)) {
+        if (hasScheme(authorization, BASIC)) {
             return byPassword(from, authorization);
         }
-        if (authorization.startsWith(BEARER)) {
-            String secret = authorization.substring(BEARER.length());
+        if (hasScheme(authorization, BEARER)) {
+            String secret = authorization.substring(BEARER.length()).strip();
             ApiKeys.Match match = findKey(secret);
             if (match != null) {
                 return new Caller(Principal.ofUser(match.user().getName()), () -> findKey(secret) != null);
@@ -117,6 +117,11 @@ public final class UserAuthenticator implements Authenticator {
             throw wrong("the API key or token is wrong, or has expired");
         }
         throw wrong("the authorization must begin with 'Basic ' or 'Bearer '");
+    }
+
+    /** The case of a scheme has no meaning (RFC 9110, 11.1). */
+    private static boolean hasScheme(String authorization, String scheme) {
+        return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
     }
 
     private ApiKeys.@Nullable Match findKey(String secret) {
@@ -158,7 +163,10 @@ public final class UserAuthenticator implements Authenticator {
         String name;
         String password;
         try {
-            String pair = new String(Base64.getDecoder().decode(authorization.substring(BASIC.length())), UTF_8);
+            String pair = new String(
+                    Base64.getDecoder()
+                            .decode(authorization.substring(BASIC.length()).strip()),
+                    UTF_8);
             int colon = pair.indexOf(':');
             name = pair.substring(0, Math.max(0, colon));
             password = pair.substring(colon + 1);

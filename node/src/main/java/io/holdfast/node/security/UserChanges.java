@@ -1,9 +1,9 @@
 package io.holdfast.node.security;
 
-import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.Users;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.DeleteUserCommand;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
@@ -52,11 +52,15 @@ public final class UserChanges {
 
     private static void checkStorable(MetadataImage image, UserRow user) {
         if (!NAME.matcher(user.getName()).matches()) {
-            FeatureLevel.require(image, SUBJECTS_LEVEL, "a user name with other characters than a-z A-Z 0-9 . _ - @, or more than 100,");
+            FeatureLevel.require(
+                    image,
+                    SUBJECTS_LEVEL,
+                    "a user name with other characters than a-z A-Z 0-9 . _ - @, or more than 100,");
         }
         if (user.getName().contains(":") && user.getCredentialsCount() > 0) {
-            throw Refusal.invalid("use a token, an API key or a certificate: a user with a colon in its name cannot log in"
-                    + " with a password");
+            throw Refusal.invalid(
+                    "use a token, an API key or a certificate: a user with a colon in its name cannot log in"
+                            + " with a password");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.node.tls;
 
 import com.google.common.collect.Lists;
+import com.google.common.net.InetAddresses;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -19,7 +20,9 @@ public final class CertificateNames {
      */
     public static final String NODE = "holdfast:node";
 
+    private static final int TYPE_DNS = 2;
     private static final int TYPE_URI = 6;
+    private static final int TYPE_ADDRESS = 7;
 
     private CertificateNames() {}
 
@@ -41,6 +44,24 @@ public final class CertificateNames {
         if (chain.length == 0 || !isNode(chain[0])) {
             throw new CertificateException("the certificate is not that of a node: it lacks the name URI:" + NODE);
         }
+    }
+
+    /** Whether the alternative names of a certificate cover a host, as TLS compares them (RFC 6125). */
+    public static boolean covers(X509Certificate certificate, String host) throws CertificateParsingException {
+        Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+        String wildcard = "*" + host.substring(Math.max(0, host.indexOf('.')));
+        for (List<?> name : names == null ? List.<List<?>>of() : names) {
+            String value = String.valueOf(name.get(1));
+            if (InetAddresses.isInetAddress(host)
+                    ? name.get(0).equals(TYPE_ADDRESS)
+                            && InetAddresses.isInetAddress(value)
+                            && InetAddresses.forString(value).equals(InetAddresses.forString(host))
+                    : name.get(0).equals(TYPE_DNS)
+                            && (value.equalsIgnoreCase(host) || value.equalsIgnoreCase(wildcard))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The common name of the subject, which is the name of a user; empty if there is none. */

@@ -1,54 +1,75 @@
 package io.holdfast.node.tls;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
-import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.holdfast.pem.Identity;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
-import java.security.Key;
-import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CertPath;
-import java.security.cert.CertPathValidator;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.PKIXParameters;
-import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Signs texts with the key of this node's certificate. All nodes of the cluster recognize the signature, although they share no secret. Any
  * thread.
+ *
+ * <p>A signature must fit into a cookie. It ends with the first of these that is short enough: the node's chain, its certificate alone, or
+ * the hash of that. The node that checks it takes the rest from its own chains, and from those that other nodes have shown on connections.
  */
 public final class NodeSignatures {
+    private static final int CHARACTERS_MAX = 3_200;
+    private static final int KNOWN_MAX = 1_000;
+    private static final int CHAIN_MAX = 10;
     private static final String CERTIFICATES = "PkiPath";
     private static final BaseEncoding BASE64 = BaseEncoding.base64Url().omitPadding();
 
-    private final AdvancedTlsX509KeyManager keys;
-    private final Supplier<X509Certificate[]> authorities;
+    private final Supplier<NodeCertificates> own;
+    /** By hash. They are not trusted because they are here: each check needs a way to an authority. */
+    private final Cache<String, X509Certificate> known =
+            CacheBuilder.newBuilder().maximumSize(KNOWN_MAX).build();
 
-    /** @param authorities whose certificates are trusted now */
-    NodeSignatures(AdvancedTlsX509KeyManager keys, Supplier<X509Certificate[]> authorities) {
-        this.keys = keys;
-        this.authorities = authorities;
+    NodeSignatures(Supplier<NodeCertificates> own) {
+        this.own = own;
     }
 
-    /** A signature with the certificate to check it, in letters, digits, dashes, underscores and a dot. */
+    /** Remembers the chain of a node. */
+    void remember(List<X509Certificate> chain) throws CertificateEncodingException {
+        for (X509Certificate certificate : chain) {
+            known.put(hash(certificate), certificate);
+        }
+    }
+
+    private static String hash(X509Certificate certificate) throws CertificateEncodingException {
+        return BASE64.encode(
+                Hashing.sha256().hashBytes(certificate.getEncoded()).asBytes());
+    }
+
+    /** A signature that names the certificate to check it, in letters, digits, dashes, underscores and a dot. */
     public String sign(byte[] text) {
+        Identity identity = own.get().identity();
         try {
-            String alias = keys.chooseServerAlias("", null, null);
-            Signature signature = Signature.getInstance(algorithm(keys.getPrivateKey(alias)));
-            signature.initSign(keys.getPrivateKey(alias));
+            Signature signature = Signature.getInstance(Identity.signatureAlgorithm(identity.key()));
+            signature.initSign(identity.key());
             signature.update(text);
-            CertPath chain = factory()
-                    .generateCertPath(Arrays.stream(keys.getCertificateChain(alias))
-                            .filter(one -> !one.getSubjectX500Principal().equals(one.getIssuerX500Principal()))
-                            .toList());
-            return BASE64.encode(signature.sign()) + "." + BASE64.encode(chain.getEncoded(CERTIFICATES));
+            String start = BASE64.encode(signature.sign()) + ".";
+            List<X509Certificate> withoutRoots = identity.chain().stream()
+                    .filter(one -> one.equals(identity.certificate())
+                            || !one.getSubjectX500Principal().equals(one.getIssuerX500Principal()))
+                    .toList();
+            for (List<X509Certificate> shown : List.of(withoutRoots, List.of(identity.certificate()))) {
+                String signed =
+                        start + BASE64.encode(factory().generateCertPath(shown).getEncoded(CERTIFICATES));
+                if (signed.length() <= CHARACTERS_MAX) {
+                    return signed;
+                }
+            }
+            return start + hash(identity.certificate());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot sign with the node's certificate: " + e.getMessage(), e);
         }
@@ -58,19 +79,15 @@ public final class NodeSignatures {
     public boolean isOfNode(byte[] text, String signed) {
         int dot = signed.indexOf('.');
         try {
-            CertPath chain = factory()
-                    .generateCertPath(new ByteArrayInputStream(BASE64.decode(signed.substring(dot + 1))), CERTIFICATES);
-            X509Certificate signer = signer(chain);
-            if (signer == null || !CertificateNames.isNode(signer)) {
+            List<X509Certificate> chain = chain(signed.substring(dot + 1));
+            if (chain.isEmpty() || chain.size() > CHAIN_MAX || !CertificateNames.isNode(chain.get(0))) {
                 return false;
             }
-            Set<TrustAnchor> trusted = Arrays.stream(authorities.get())
-                    .map(authority -> new TrustAnchor(authority, null))
-                    .collect(Collectors.toSet());
-            PKIXParameters parameters = new PKIXParameters(trusted);
-            parameters.setRevocationEnabled(false); // as for connections
-            CertPathValidator.getInstance("PKIX").validate(chain, parameters);
-            Signature signature = Signature.getInstance(algorithm(signer.getPublicKey()));
+            X509Certificate signer = chain.get(0);
+            List<X509Certificate> intermediates = new ArrayList<>(chain);
+            intermediates.addAll(known.asMap().values());
+            own.get().checkTrusted(signer, intermediates);
+            Signature signature = Signature.getInstance(Identity.signatureAlgorithm(signer.getPublicKey()));
             signature.initVerify(signer.getPublicKey());
             signature.update(text);
             return signature.verify(BASE64.decode(signed.substring(0, Math.max(0, dot))));
@@ -79,37 +96,19 @@ public final class NodeSignatures {
         }
     }
 
-    private static @Nullable X509Certificate signer(CertPath chain) {
-        return !chain.getCertificates().isEmpty()
-                        && chain.getCertificates().get(0) instanceof X509Certificate certificate
-                ? certificate
-                : null;
+    private List<X509Certificate> chain(String shown) throws GeneralSecurityException {
+        X509Certificate byHash = known.getIfPresent(shown);
+        return byHash != null
+                ? List.of(byHash)
+                : factory()
+                        .generateCertPath(new ByteArrayInputStream(BASE64.decode(shown)), CERTIFICATES)
+                        .getCertificates()
+                        .stream()
+                        .map(X509Certificate.class::cast)
+                        .toList();
     }
 
     private static CertificateFactory factory() throws GeneralSecurityException {
         return CertificateFactory.getInstance("X.509");
-    }
-
-    /** Whether what one key signs can be checked with the other. */
-    static boolean belongTogether(PrivateKey own, PublicKey shown) throws GeneralSecurityException {
-        if (!own.getAlgorithm().equals(shown.getAlgorithm())) {
-            return false;
-        }
-        byte[] text = {1};
-        Signature signature = Signature.getInstance(algorithm(own));
-        signature.initSign(own);
-        signature.update(text);
-        byte[] signed = signature.sign();
-        signature.initVerify(shown);
-        signature.update(text);
-        return signature.verify(signed);
-    }
-
-    private static String algorithm(Key key) {
-        return switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> key.getAlgorithm();
-        };
     }
 }

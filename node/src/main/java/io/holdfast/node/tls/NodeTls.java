@@ -6,6 +6,7 @@ import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
 import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
 import io.holdfast.consensus.ratis.transport.TransportTls;
+import io.holdfast.pem.Identity;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -17,6 +18,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +42,8 @@ public final class NodeTls implements Closeable {
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final AdvancedTlsX509TrustManager clientTrust;
     private final AdvancedTlsX509TrustManager nodeTrust;
-    private volatile Instant expiry;
+    private final NodeSignatures signatures = new NodeSignatures(this::certificates);
+    private volatile NodeCertificates certificates;
     private volatile BooleanSupplier allNodesAccept = () -> false;
     private final ScheduledExecutorService reloader = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "certificates");
@@ -63,34 +66,40 @@ public final class NodeTls implements Closeable {
                     .setVerification(Verification.CERTIFICATE_AND_HOST_NAME_VERIFICATION)
                     .setSslSocketAndEnginePeerVerifier(new NodesOnly())
                     .build();
-            load();
-            expiry = files.expiry();
+            certificates = load();
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             reloader.shutdownNow();
-            throw new IOException("security.certificates: " + files + ": " + e.getMessage(), e);
+            throw new IOException("security.certificates: " + e.getMessage(), e);
         }
         reloader.scheduleWithFixedDelay(this::reload, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void load() throws IOException, GeneralSecurityException {
-        CertificateFiles.Identity identity = files.identity();
-        clientTrust.updateTrustCredentials(files.authority().toFile());
-        nodeTrust.updateTrustCredentials(files.authority().toFile());
+    private NodeCertificates load() throws IOException, GeneralSecurityException {
+        NodeCertificates read = files.read();
+        X509Certificate[] authorities = read.authorities().toArray(X509Certificate[]::new);
+        clientTrust.updateTrustCredentials(authorities);
+        nodeTrust.updateTrustCredentials(authorities);
+        Identity identity = read.identity();
         keys.updateIdentityCredentials(identity.chain().toArray(X509Certificate[]::new), identity.key());
+        signatures.remember(identity.chain());
+        return read;
     }
 
     private void reload() {
         try {
-            load();
-            expiry = files.expiry();
+            certificates = load();
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             LOG.warn("the node keeps its old certificates: {}", e.toString());
         }
     }
 
+    private NodeCertificates certificates() {
+        return certificates;
+    }
+
     /** When the node needs new certificates. */
     public Instant expiry() {
-        return expiry;
+        return certificates.expiry();
     }
 
     /** Whether ports also accept connections that are not encrypted. */
@@ -163,7 +172,7 @@ public final class NodeTls implements Closeable {
 
     /** Signatures that all nodes of the cluster recognize. */
     public NodeSignatures signatures() {
-        return new NodeSignatures(keys, clientTrust::getAcceptedIssuers);
+        return signatures;
     }
 
     @Override
@@ -171,17 +180,22 @@ public final class NodeTls implements Closeable {
         reloader.shutdownNow();
     }
 
-    private static final class NodesOnly implements SslSocketAndEnginePeerVerifier {
+    private final class NodesOnly implements SslSocketAndEnginePeerVerifier {
         @Override
         public void verifyPeerCertificate(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            CertificateNames.checkNode(chain);
+            verify(chain);
         }
 
         @Override
         public void verifyPeerCertificate(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
+            verify(chain);
+        }
+
+        private void verify(X509Certificate[] chain) throws CertificateException {
             CertificateNames.checkNode(chain);
+            signatures.remember(List.of(chain));
         }
     }
 }

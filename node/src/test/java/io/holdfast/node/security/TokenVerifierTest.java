@@ -3,6 +3,7 @@ package io.holdfast.node.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSASigner;
@@ -14,12 +15,15 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.NodeConfig.Tokens;
+import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Date;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,15 +31,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TokenVerifierTest {
+    private Path keys;
+    private long nanos;
     private ECKey key;
     private TokenVerifier verifier;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException, JOSEException {
         key = newKey();
-        Path keys = folder.resolve("keys.json");
+        keys = folder.resolve("keys.json");
         Files.writeString(keys, new JWKSet(key.toPublicJWK()).toString());
-        verifier = new TokenVerifier(new Tokens(keys.toString(), "https://id.example", "holdfast", "sub"));
+        verifier = new TokenVerifier(
+                new Tokens(keys.toString(), "https://id.example", "holdfast", "sub", ""), () -> nanos);
     }
 
     private static ECKey newKey() throws JOSEException {
@@ -63,6 +70,64 @@ class TokenVerifierTest {
         return token.serialize();
     }
 
+    /** Tries again while the keys are being read, as clients do. */
+    private TokenVerifier.Holder holderOf(String token) {
+        while (true) {
+            try {
+                return verifier.holderOf(token);
+            } catch (Refusal refusal) {
+                assertThat(refusal.reason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
+                Thread.yield();
+            }
+        }
+    }
+
+    private String typed(String type) throws JOSEException {
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.ES256)
+                        .type(new JOSEObjectType(type))
+                        .build(),
+                claims(claims -> claims));
+        token.sign(new ECDSASigner(key));
+        return token.serialize();
+    }
+
+    @Test
+    void shouldAcceptOnlyTheTypesOfLogins() throws JOSEException {
+        for (String type : List.of("JWT", "at+jwt", "application/at+JWT")) {
+            assertThat(holderOf(typed(type))).as(type).isNotNull();
+        }
+        for (String type : List.of("logout+jwt", "dpop+jwt", "secevent+jwt")) {
+            assertThat(holderOf(typed(type))).as(type).isNull();
+        }
+    }
+
+    @Test
+    void shouldReadTheKeysForAnUnknownOneButNotEachTime() throws Exception {
+        ECKey second = newKey();
+        Files.writeString(keys, new JWKSet(second.toPublicJWK()).toString());
+        assertThat(holderOf(signed(second, claims -> claims))).isNotNull();
+        assertThat(holderOf(signed(key, claims -> claims))).as("withdrawn").isNull();
+
+        ECKey third = newKey();
+        Files.writeString(keys, new JWKSet(third.toPublicJWK()).toString());
+        assertThat(holderOf(signed(third, claims -> claims))).isNull();
+        nanos += ProviderKeys.BETWEEN_READS.toNanos();
+        assertThat(holderOf(signed(third, claims -> claims))).isNotNull();
+    }
+
+    @Test
+    void shouldPrefixVerifiedAddressesOfGoogle() throws JOSEException {
+        verifier.close();
+        verifier = new TokenVerifier(
+                new Tokens(keys.toString(), "https://accounts.google.com", "holdfast", "email", "sso."));
+        UnaryOperator<JWTClaimsSet.Builder> anna =
+                claims -> claims.issuer("accounts.google.com").claim("email", "anna@example.com");
+        assertThat(holderOf(signed(key, anna)).user()).isEqualTo("sso.anna@example.com");
+        assertThat(holderOf(signed(key, claims -> anna.apply(claims).claim("email_verified", false))))
+                .isNull();
+    }
+
     @Test
     void shouldKnowTheUserOfAToken() throws JOSEException {
         assertThat(verifier.holderOf(signed(key, claims -> claims)))
@@ -73,7 +138,7 @@ class TokenVerifierTest {
     @Test
     void shouldRefuseTokensThatWereNotMeantForIt() throws JOSEException {
         Date past = Date.from(Instant.now().minusSeconds(3600));
-        assertThat(verifier.holderOf(signed(newKey(), claims -> claims)))
+        assertThat(holderOf(signed(newKey(), claims -> claims)))
                 .as("of another key")
                 .isNull();
         assertThat(verifier.holderOf(signed(key, claims -> claims.expirationTime(past))))
@@ -96,7 +161,7 @@ class TokenVerifierTest {
         SignedJWT shared = new SignedJWT(
                 new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("one").build(), claims(claims -> claims));
         shared.sign(new MACSigner(key.toPublicJWK().toJSONString()));
-        assertThat(verifier.holderOf(shared.serialize()))
+        assertThat(holderOf(shared.serialize()))
                 .as("the public key as a shared secret")
                 .isNull();
         String good = signed(key, claims -> claims);
@@ -106,7 +171,7 @@ class TokenVerifierTest {
                 .split("\\.")[1];
         for (String altered :
                 new String[] {parts[0] + "." + other + "." + parts[2], parts[0] + "." + parts[1] + ".", "", "a.b.c"}) {
-            assertThat(verifier.holderOf(altered)).as(altered).isNull();
+            assertThat(holderOf(altered)).as(altered).isNull();
         }
     }
 }

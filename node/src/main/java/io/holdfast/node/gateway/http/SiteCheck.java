@@ -23,8 +23,12 @@ final class SiteCheck {
     private static final CharMatcher WITHOUT_DOMAIN =
             CharMatcher.inRange('a', 'z').or(CharMatcher.inRange('0', '9')).or(CharMatcher.anyOf("-_"));
 
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+
     private final Names names;
     private final Set<String> configured;
+    private final Set<String> proxies;
 
     /** The names by which a node answers, besides the configured ones. */
     enum Names {
@@ -36,8 +40,12 @@ final class SiteCheck {
         LOCAL
     }
 
-    /** @param configured further names, in lower case */
-    SiteCheck(Names names, Set<String> configured) {
+    /**
+     * @param configured further names, in lower case
+     * @param proxies those of them under which a proxy may serve the node's pages, as NAME or NAME:PORT
+     */
+    SiteCheck(Names names, Set<String> configured, Set<String> proxies) {
+        this.proxies = proxies;
         this.names = names;
         this.configured = configured;
     }
@@ -50,7 +58,8 @@ final class SiteCheck {
                 config.security().isEnforced()
                         ? Names.ALL
                         : NodeConfig.isLoopback(config.bindHost()) ? Names.LOCAL : Names.PRIVATE,
-                configured);
+                configured,
+                config.httpHosts());
     }
 
     /** @throws Refusal if the request is from another site */
@@ -66,8 +75,9 @@ final class SiteCheck {
             throw foreign("send requests from the node's own pages, or without a browser");
         }
         String origin = head.header("Origin");
-        if (!origin.isEmpty() && !host.equals(authority(origin))) {
-            throw foreign("send requests from the node's own pages, or without a browser: this one is from " + origin);
+        if (!origin.isEmpty() && !isOwnPage(origin, host, site.equals("same-origin"))) {
+            throw foreign("send requests from the node's own pages, or without a browser: this one is from " + origin
+                    + ". If that is a proxy of this node, add it to listen.http-hosts");
         }
     }
 
@@ -75,13 +85,33 @@ final class SiteCheck {
         return Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, message);
     }
 
-    private static String authority(String origin) {
+    /**
+     * A proxy may send the node's address as the host, or drop the port. Another port of the same name is another application.
+     *
+     * @param isSameOrigin whether the browser says that the page and the request have one origin. It says so only with TLS or on localhost
+     */
+    private boolean isOwnPage(String origin, String host, boolean isSameOrigin) {
+        HostAndPort page;
+        HostAndPort asked;
+        int usualPort;
         try {
-            String authority = URI.create(origin).getRawAuthority();
-            return authority == null ? "" : authority.toLowerCase(Locale.ROOT);
+            URI uri = URI.create(origin.toLowerCase(Locale.ROOT));
+            if (uri.getRawAuthority() == null) {
+                return false;
+            }
+            usualPort = "https".equals(uri.getScheme()) ? HTTPS_PORT : HTTP_PORT;
+            page = HostAndPort.fromString(uri.getRawAuthority()).withDefaultPort(usualPort);
+            asked = HostAndPort.fromString(host);
         } catch (IllegalArgumentException e) {
-            return "";
+            return false;
         }
+        if (page.equals(asked.withDefaultPort(usualPort)) || proxies.contains(page.toString())) {
+            return true;
+        }
+        boolean isProxy = proxies.contains(page.getHost());
+        return page.getHost().equals(asked.getHost())
+                ? isSameOrigin && (isProxy || !asked.hasPort())
+                : isProxy && (isSameOrigin || page.getPort() == usualPort);
     }
 
     /** The owner of a site can make its name lead to this node. An address cannot be an attacker's, and browsers do not look up localhost. */
@@ -96,6 +126,7 @@ final class SiteCheck {
                 || host.equals("localhost")
                 || host.endsWith(".localhost")
                 || configured.contains(host)
+                || configured.stream().anyMatch(name -> name.startsWith(host + ":"))
                 || InetAddresses.isInetAddress(host)
                 || (names == Names.PRIVATE
                         && (WITHOUT_DOMAIN.matchesAllOf(host)

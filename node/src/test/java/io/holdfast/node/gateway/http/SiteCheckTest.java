@@ -11,14 +11,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SiteCheckTest {
     private static final String HERE = "localhost:7402";
+    private static final Set<String> PROXIES = Set.of("log.example.com", "plain.example.com:8080");
 
-    private final SiteCheck local = new SiteCheck(SiteCheck.Names.LOCAL, Set.of("laptop"));
-    private final SiteCheck reachable = new SiteCheck(SiteCheck.Names.PRIVATE, Set.of("log.example.com"));
-    private final SiteCheck secured = new SiteCheck(SiteCheck.Names.ALL, Set.of());
+    private final SiteCheck local = new SiteCheck(SiteCheck.Names.LOCAL, Set.of("laptop"), Set.of());
+    private final SiteCheck reachable = new SiteCheck(SiteCheck.Names.PRIVATE, PROXIES, PROXIES);
+    private final SiteCheck secured = new SiteCheck(SiteCheck.Names.ALL, Set.of(), Set.of());
 
     private static RequestHead head(HttpMethod method, String host, String... headers) {
         DefaultHttpHeaders all = new DefaultHttpHeaders();
@@ -68,6 +70,34 @@ class SiteCheckTest {
         assertThatThrownBy(() -> local.check(head(HttpMethod.GET, host))).isInstanceOf(Refusal.class);
         assertThatThrownBy(() -> reachable.check(head(HttpMethod.GET, host))).hasMessageContaining("listen.http-hosts");
         assertThatCode(() -> secured.check(head(HttpMethod.GET, host))).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1:7402, https://log.example.com, same-origin",
+        "127.0.0.1:7402, https://log.example.com:8443, same-origin",
+        "127.0.0.1:7402, http://log.example.com, ''",
+        "log.example.com, https://log.example.com:8443, same-origin",
+        "log.example.com:443, https://log.example.com, ''",
+        "plain.example.com, http://plain.example.com:8080, ''"
+    })
+    void shouldAcceptOwnPagesBehindAProxy(String host, String origin, String site) {
+        assertThatCode(() -> reachable.check(head(HttpMethod.POST, host, "Origin", origin, "Sec-Fetch-Site", site)))
+                .doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1:7402, https://other.example.com, same-origin",
+        "127.0.0.1:7402, https://log.example.com, same-site",
+        "127.0.0.1:7402, http://log.example.com:3000, ''",
+        "log.example.com, http://log.example.com:3000, ''",
+        "log.example.com:7402, http://log.example.com, ''",
+        "plain.example.com, http://plain.example.com:3000, ''"
+    })
+    void shouldRefuseOtherPagesBehindAProxy(String host, String origin, String site) {
+        assertThatThrownBy(() -> reachable.check(head(HttpMethod.POST, host, "Origin", origin, "Sec-Fetch-Site", site)))
+                .isInstanceOf(Refusal.class);
     }
 
     @Test
