@@ -12,7 +12,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,6 +45,7 @@ public final class ContainerEnvironment implements Environment {
     private final String image;
     private final List<String> extraYaml;
     private final DockerClient docker = DockerClientFactory.lazyClient();
+    private final Map<Integer, String> initialNodesOf = new HashMap<>();
     private final ContainerNetwork network = new ContainerNetwork(docker, this::pid);
     private final TreeMap<Integer, GenericContainer<?>> containers = new TreeMap<>();
 
@@ -75,6 +78,7 @@ public final class ContainerEnvironment implements Environment {
     }
 
     private void layOut(int node, String initialNodes) throws IOException {
+        initialNodesOf.put(node, initialNodes);
         Path own = folder.resolve("node-" + node);
         Files.createDirectories(dataDirectory(node));
         // The user of the image does not exist on this machine.
@@ -326,15 +330,24 @@ public final class ContainerEnvironment implements Environment {
 
     @Override
     public void wipe(int node) throws IOException {
-        kill(node);
-        LocalCluster.deleteTree(dataDirectory(node));
-        // The folder and the configuration have changed, so the node needs a new container.
-        Objects.requireNonNull(containers.remove(node)).stop();
         String others = nodes().stream()
                 .filter(other -> other != node && isRunning(other))
                 .map(other -> initialNodes(other, other))
                 .collect(Collectors.joining(","));
-        layOut(node, others);
+        replace(node, others);
+    }
+
+    @Override
+    public void loseDisk(int node) throws IOException {
+        replace(node, Objects.requireNonNull(initialNodesOf.get(node)));
+    }
+
+    /** The node gets a new folder, and therefore a new container. */
+    private void replace(int node, String initialNodes) throws IOException {
+        kill(node);
+        LocalCluster.deleteTree(dataDirectory(node));
+        Objects.requireNonNull(containers.remove(node)).stop();
+        layOut(node, initialNodes);
     }
 
     @Override

@@ -118,6 +118,9 @@ public interface Environment extends AutoCloseable {
     /** Deletes the data of a killed node. After its next start, it joins the cluster again without data. */
     void wipe(int node) throws IOException;
 
+    /** Like {@link #wipe}, but the node keeps its settings: nobody tells it which nodes run. */
+    void loseDisk(int node) throws IOException;
+
     /** Adds a node to the environment without starting it. It joins the existing nodes. */
     int add() throws IOException;
 

@@ -338,6 +338,12 @@ public final class ProcessEnvironment implements Environment {
 
     @Override
     public void wipe(int node) throws IOException {
+        loseDisk(node);
+        cluster.introduce(node);
+    }
+
+    @Override
+    public void loseDisk(int node) throws IOException {
         kill(node);
         SmallDisk small = smallDisks.get(node);
         if (small != null) {
@@ -350,7 +356,6 @@ public final class ProcessEnvironment implements Environment {
         if (disk != null) {
             disk.forget();
         }
-        cluster.introduce(node);
     }
 
     @Override

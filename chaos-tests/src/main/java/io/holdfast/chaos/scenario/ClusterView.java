@@ -1,5 +1,7 @@
 package io.holdfast.chaos.scenario;
 
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -8,9 +10,18 @@ import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.v1.GetRoutesRequest;
+import io.holdfast.v1.GetRoutesResponse;
+import io.holdfast.v1.RouteServiceGrpc;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
@@ -76,6 +87,37 @@ final class ClusterView {
             return isWanted.test(leader[0]);
         });
         return leader[0];
+    }
+
+    /** Fails if these nodes name different clusters. */
+    void checkOneCluster(List<Integer> nodes) throws IOException {
+        Map<Integer, String> clusters = new TreeMap<>();
+        for (int node : nodes) {
+            ManagedChannel channel = environment.channel(node);
+            try {
+                clusters.put(node, awaitRoutes(channel).getHeader().getClusterId());
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+        if (Set.copyOf(clusters.values()).size() > 1) {
+            throw new IllegalStateException("the nodes belong to different clusters: " + clusters);
+        }
+    }
+
+    private static GetRoutesResponse awaitRoutes(ManagedChannel channel) {
+        AtomicReference<GetRoutesResponse> routes = new AtomicReference<>();
+        await("a node to name its cluster", ASK_PATIENCE, () -> {
+            try {
+                routes.set(RouteServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(ASK_PATIENCE)
+                        .getRoutes(GetRoutesRequest.getDefaultInstance()));
+                return true;
+            } catch (StatusRuntimeException e) {
+                return false;
+            }
+        });
+        return Objects.requireNonNull(routes.get());
     }
 
     void setState(int node, NodeState state) {

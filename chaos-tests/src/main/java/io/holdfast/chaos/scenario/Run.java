@@ -367,6 +367,18 @@ public final class Run {
         log.begin(node, "down", "wipe");
     }
 
+    /** Kills a node and deletes its data. It keeps its settings. */
+    public void loseDisk(int node) throws IOException {
+        environment.loseDisk(node);
+        down.add(node);
+        log.begin(node, "down", "lose-disk");
+    }
+
+    /** Fails if the nodes do not all name the same cluster. All must run. */
+    public void checkOneCluster() throws IOException {
+        cluster.checkOneCluster(nodes());
+    }
+
     /** Adds a node, and waits until it is ready. */
     public int addNode() throws IOException {
         int node = environment.add();

@@ -68,6 +68,9 @@ public final class Runner {
                 throw new UnsupportedOperationException(
                         String.join(", ", missing.stream().map(Ability::words).toList()));
             }
+            while (environment.nodes().size() < Scenario.NODES) {
+                environment.add();
+            }
             for (int node : environment.nodes()) {
                 environment.start(node);
             }

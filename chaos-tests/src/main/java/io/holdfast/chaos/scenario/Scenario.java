@@ -14,7 +14,7 @@ import java.util.Set;
  * @param needs kinds of faults that the environment must support
  * @param isSmoke whether each build runs it
  * @param isSecured whether the cluster encrypts connections and checks users
- * @param nodes number of nodes at the start
+ * @param nodes number of initial nodes. If they are fewer than three, others join them before the workloads begin
  * @param smallDiskMebibytes size of a separate disk for each node; 0: nodes use folders
  * @param yaml further lines of the nodes' configuration
  * @param more workloads in addition to those of every scenario
@@ -41,7 +41,7 @@ public record Scenario(
             "  segment-size: 64KiB",
             "  compaction-lag: 3s");
 
-    private static final int NODES = 3;
+    static final int NODES = 3;
 
     /** The script of a scenario. It ends when {@link Run#goesOn} returns false. */
     @FunctionalInterface
@@ -59,6 +59,11 @@ public record Scenario(
 
     Scenario secured() {
         return new Scenario(name, about, needs, isSmoke, true, nodes, smallDiskMebibytes, yaml, more, faults);
+    }
+
+    /** The cluster begins with one node, whose settings name no other. */
+    Scenario grown() {
+        return new Scenario(name, about, needs, isSmoke, isSecured, 1, smallDiskMebibytes, yaml, more, faults);
     }
 
     Scenario with(Workload.Maker... workloads) {

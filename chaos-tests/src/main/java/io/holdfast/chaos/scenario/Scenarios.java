@@ -167,6 +167,17 @@ public final class Scenarios {
             Scenario.of(
                     "wipe", "a node loses all its data, repeatedly; one node at a time", ReplicaScripts::wipes, FILES),
             Scenario.of(
+                            "empty-in-grown",
+                            "the first node of a cluster that has grown from one loses its disk, and starts with its old settings, alone or together with all others",
+                            EmptyNodeScripts::inGrownCluster,
+                            FILES)
+                    .grown(),
+            Scenario.of(
+                    "empty-in-restart",
+                    "all nodes are killed and start at once, one of them without its data",
+                    EmptyNodeScripts::inRestartOfAll,
+                    FILES),
+            Scenario.of(
                             "trimmed",
                             "a node is down while old records are trimmed, and returns with a Raft log that still"
                                     + " names them",
