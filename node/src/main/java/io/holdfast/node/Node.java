@@ -5,16 +5,16 @@ import io.holdfast.node.LeadershipTransfer.LocalGroup;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.node.metadata.MetadataLoad;
 import io.holdfast.node.metadata.NodeRegistration;
 import io.holdfast.node.replica.PeerWatch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class Node implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CATCH_UP_MIN = Duration.ofSeconds(2);
+    private static final Duration CATCH_UP_MAX = Duration.ofSeconds(10);
     private static final long ANNOUNCE_MS = 500;
 
     private final NodeConfig config;
@@ -81,6 +82,7 @@ public final class Node implements Closeable {
                 base.threads.timer.scheduleWithFixedDelay(search::announce, 0, ANNOUNCE_MS, TimeUnit.MILLISECONDS);
         ClusterFormation.Outcome formation = search.run();
         ClusterState state = new ClusterState(formation.formation().getClusterId(), config.nodeId());
+        state.setLoading(true);
         base.server.belongTo(state.clusterId());
         base.greetings.onOtherCluster(
                 new SecondCluster(base.data, base.identity.self(), formation.formation(), state, onFatal)::greetedBy);
@@ -100,7 +102,7 @@ public final class Node implements Closeable {
                         groups.metadata,
                         state)
                 .run(formation.founder());
-        catchUp(groups.metadataClient, state);
+        catchUp(new MetadataLoad(groups.metadataClient, state, base.threads.timer));
 
         NodeServices services = new NodeServices(base, groups, state, steps);
         groups.reconciler.start();
@@ -138,11 +140,10 @@ public final class Node implements Closeable {
      * Waits for the current metadata, because a topic may have been deleted and created again while the node was down. If the metadata
      * group has no leader, for example because the whole cluster starts, the node starts with the metadata it has.
      */
-    private static void catchUp(MetadataClient metadata, ClusterState state) throws InterruptedException {
-        try {
-            state.publish(metadata.current(CATCH_UP_TIMEOUT).get());
-        } catch (ExecutionException e) {
-            LOG.info("the node starts with the metadata it had: {}", String.valueOf(e.getMessage()));
+    private void catchUp(MetadataLoad load) {
+        Duration election = config.raft().electionTimeoutMax();
+        if (!load.run(Collections.min(List.of(election.plus(CATCH_UP_MIN), CATCH_UP_MAX)))) {
+            LOG.info("the node starts with the metadata it had, because no majority has confirmed them yet");
         }
     }
 

@@ -74,7 +74,11 @@ public final class RouteOperations {
     }
 
     private CompletableFuture<GetRoutesResponse> getRoutes(RequestContext context, GetRoutesRequest request) {
-        return CompletableFuture.completedFuture(routes(context, request.getTopicsList()));
+        GetRoutesResponse routes = routes(context, request.getTopicsList());
+        if (request.getTopicsCount() == 0 || routes.getUnknownTopicsCount() > 0) {
+            state.checkLoaded();
+        }
+        return CompletableFuture.completedFuture(routes);
     }
 
     /** Sends the latest routes when they have changed and the client can receive them. Intermediate versions are skipped. */
@@ -124,7 +128,9 @@ public final class RouteOperations {
             } else if (!ended && version > sentVersion && to.isReady()) {
                 sentVersion = version;
                 GetRoutesResponse routes = routes(context, topics);
-                to.onNext(WatchRoutesResponse.newBuilder().setRoutes(routes).build());
+                if (!state.isLoading() || (!topics.isEmpty() && routes.getUnknownTopicsCount() == 0)) {
+                    to.onNext(WatchRoutesResponse.newBuilder().setRoutes(routes).build());
+                }
                 pauseEndNanos =
                         System.nanoTime() + Math.min(PAUSE_NANOS_MAX, routes.getRoutesCount() * PAUSE_NANOS_PER_ROUTE);
                 if (state.isCutOff()) { // other nodes may know newer leaders

@@ -33,6 +33,7 @@ final class GroupShards {
     GroupId of(String consumerGroup) {
         TopicRow topic = state.image().topic(SystemTopics.CONSUMER_GROUPS);
         if (topic == null) {
+            state.checkLoaded();
             throw ConsumerGroupViews.notFound(consumerGroup);
         }
         return of(topic, consumerGroup);

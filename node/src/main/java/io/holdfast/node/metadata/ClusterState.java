@@ -27,6 +27,8 @@ public final class ClusterState {
     /** Normally, a node learns of a new topic within this time. */
     private static final Duration NEWS_AFTER = Duration.ofMillis(50);
 
+    private static final Duration LOADED_AFTER = Duration.ofMillis(200);
+
     private final String clusterId;
     private final int nodeId;
     private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -37,6 +39,8 @@ public final class ClusterState {
 
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
     private final DamagedReplicas damaged;
+
+    private volatile boolean isLoading;
 
     private final AtomicLong version = new AtomicLong(1);
     private final CopyOnWriteArrayList<Runnable> watchers = new CopyOnWriteArrayList<>();
@@ -60,6 +64,34 @@ public final class ClusterState {
 
     public MetadataImage image() {
         return image;
+    }
+
+    /**
+     * Whether the node has not had the current metadata since its start. Its image is then that of its last checkpoint, and can lack even
+     * topics, groups and users that the node knew before.
+     */
+    public boolean isLoading() {
+        return isLoading;
+    }
+
+    public void setLoading(boolean loading) {
+        isLoading = loading;
+        changed();
+    }
+
+    /**
+     * To be called before the node reports that something does not exist, or is not allowed.
+     *
+     * @throws Refusal UNAVAILABLE while the node {@link #isLoading}
+     */
+    public void checkLoaded() {
+        if (isLoading) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: node " + nodeId + " has started, and waits for a majority of the nodes to"
+                            + " confirm its metadata",
+                    LOADED_AFTER);
+        }
     }
 
     public long version() {
@@ -229,6 +261,7 @@ public final class ClusterState {
     public TopicRow topic(String name) {
         TopicRow topic = image.topic(name);
         if (topic == null) {
+            checkLoaded();
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, "create topic '" + name + "' first: it does not exist");
         }
@@ -334,8 +367,9 @@ public final class ClusterState {
                         + ")");
     }
 
-    private static GroupId group(TopicRow row, int partition) {
+    private GroupId group(TopicRow row, int partition) {
         if (partition < 0 || partition >= row.getAssignmentsCount()) {
+            checkLoaded();
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_PARTITION_NOT_FOUND,
                     "choose a partition from 0 to " + (row.getAssignmentsCount() - 1) + ": topic '" + row.getName()

@@ -43,6 +43,7 @@ final class QueueGroupDirectory {
         state.topic(topic);
         GroupRow group = state.image().groups().get(topic, name);
         if (group == null) {
+            state.checkLoaded();
             throw notFound(topic, name);
         }
         return group;

@@ -87,6 +87,7 @@ public final class AccessControl {
         if (isEnforced && !principal.isNode()) {
             Decision decision = decide(principal, need);
             if (!decision.isAllowed) {
+                state.checkLoaded();
                 throw principal.kind() == Principal.Kind.ANONYMOUS
                         ? Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, decision.reason)
                         : Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, decision.reason);
@@ -104,6 +105,7 @@ public final class AccessControl {
             throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, NO_CREDENTIALS);
         }
         if (state.image().users().get(principal.name()) == null) {
+            state.checkLoaded();
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_UNAUTHENTICATED,
                     "create user '" + principal.name() + "' first: it does not exist");

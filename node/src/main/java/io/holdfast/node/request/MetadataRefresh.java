@@ -7,9 +7,13 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GetTopicRequest;
+import io.holdfast.v1.ListBacklogsRequest;
+import io.holdfast.v1.ListConsumerGroupsRequest;
+import io.holdfast.v1.ListPermissionsRequest;
 import io.holdfast.v1.ListQueueGroupsRequest;
 import io.holdfast.v1.ListScheduledRequest;
 import io.holdfast.v1.ListTopicsRequest;
+import io.holdfast.v1.ListUsersRequest;
 import io.holdfast.v1.PlanQueueGroupPurgeRequest;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekQueueGroupRequest;
@@ -24,7 +28,9 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>Before an operation that must cover all partitions of a topic, and before a linearizable request.
- *   <li>Before the node reports that a topic, partition or group does not exist. If the metadata have changed, the operation runs again.
+ *   <li>Before the node reports that a topic, partition, group, user or node does not exist. If the metadata have changed, the operation
+ *       runs again.
+ *   <li>Before a list, if the node has not had the current metadata since its start.
  * </ul>
  *
  * However many requests ask, at most two refreshes are in progress. Any thread.
@@ -38,6 +44,15 @@ public final class MetadataRefresh {
             PlanQueueGroupPurgeRequest.class,
             SeekConsumerGroupRequest.class,
             SeekQueueGroupRequest.class);
+
+    /** Requests whose answers would leave out whatever a node that still loads its metadata does not know. */
+    private static final Set<Class<?>> LISTS = Set.of(
+            ListBacklogsRequest.class,
+            ListConsumerGroupsRequest.class,
+            ListPermissionsRequest.class,
+            ListQueueGroupsRequest.class,
+            ListTopicsRequest.class,
+            ListUsersRequest.class);
 
     private final ClusterState state;
     private final MetadataClient metadata;
@@ -80,7 +95,7 @@ public final class MetadataRefresh {
 
     private <Q, R> Operation<Q, R> around(Operation<Q, R> operation) {
         return (context, request) -> {
-            if (needsCurrentMetadata(request)) {
+            if (needsCurrentMetadata(request) || (state.isLoading() && LISTS.contains(request.getClass()))) {
                 return refreshed().thenComposeAsync(ok -> operation.run(context, request), executor);
             }
             long known = state.image().version();
@@ -110,8 +125,11 @@ public final class MetadataRefresh {
     private static boolean isNotFound(Throwable failure) {
         return FutureFailures.of(failure) instanceof Refusal refusal
                 && switch (refusal.reason()) {
-                    case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_PARTITION_NOT_FOUND, ERROR_REASON_GROUP_NOT_FOUND ->
-                        true;
+                    case ERROR_REASON_TOPIC_NOT_FOUND,
+                            ERROR_REASON_PARTITION_NOT_FOUND,
+                            ERROR_REASON_GROUP_NOT_FOUND,
+                            ERROR_REASON_USER_NOT_FOUND,
+                            ERROR_REASON_NODE_NOT_FOUND -> true;
                     default -> false;
                 };
     }
@@ -123,7 +141,7 @@ public final class MetadataRefresh {
     }
 
     /** Completes when this node knows everything that was decided before the call. Otherwise it fails with UNAVAILABLE. */
-    private CompletableFuture<Void> refreshed() {
+    public CompletableFuture<Void> refreshed() {
         return refreshes.ask().exceptionally(failure -> {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_UNAVAILABLE,

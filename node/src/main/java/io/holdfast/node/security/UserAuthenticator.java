@@ -128,9 +128,10 @@ public final class UserAuthenticator implements Authenticator {
         return ApiKeys.find(secret, state.image().users(), clock.getAsLong());
     }
 
-    private static Caller bySession(Sessions sessions, String token) {
+    private Caller bySession(Sessions sessions, String token) {
         String user = sessions.userOf(token);
         if (user == null) {
+            state.checkLoaded();
             throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, "log in again: the session has ended");
         }
         return new Caller(Principal.ofUser(user), () -> sessions.userOf(token) != null);
@@ -141,7 +142,8 @@ public final class UserAuthenticator implements Authenticator {
         return tokens == null || token.startsWith(ApiKeys.PREFIX) ? null : tokens.holderOf(token);
     }
 
-    private static Refusal wrong(String why) {
+    private Refusal wrong(String why) {
+        state.checkLoaded();
         return Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, "check the credentials: " + why);
     }
 

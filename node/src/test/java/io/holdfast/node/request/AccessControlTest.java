@@ -65,6 +65,19 @@ class AccessControlTest {
         return access.decide(ANNA, Need.topic(action, topic)).isAllowed();
     }
 
+    @Test
+    void shouldNotDenyForGoodWhileTheMetadataAreLoading() {
+        state.setLoading(true);
+
+        for (Runnable check : List.<Runnable>of(
+                () -> access.check(ANNA, Need.topic(Action.ACTION_DESCRIBE, "orders")),
+                () -> access.checkKnown(Caller.proven(Principal.ofUser("newer"))))) {
+            assertThatThrownBy(check::run)
+                    .isInstanceOfSatisfying(
+                            Refusal.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE));
+        }
+    }
+
     @BeforeEach
     void createUser() throws IOException {
         create("anna", "readers");

@@ -8,6 +8,7 @@ import io.holdfast.node.gateway.kafka.log.KafkaProduce;
 import io.holdfast.node.gateway.kafka.share.KafkaShares;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.NodeContext;
@@ -53,7 +54,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
     private static final Set<KafkaApi> BEFORE_LOGIN =
             EnumSet.of(KafkaApi.API_VERSIONS, KafkaApi.SASL_HANDSHAKE, KafkaApi.SASL_AUTHENTICATE);
 
+    private static final Set<KafkaApi> WHILE_LOADING =
+            Set.of(KafkaApi.METADATA, KafkaApi.PRODUCE, KafkaApi.FETCH, KafkaApi.LIST_OFFSETS);
+
     private final Channel channel;
+    private final ClusterState state;
     private final KafkaCalls calls;
     private final UserAuthenticator authenticator;
     private final AccessControl access;
@@ -86,6 +91,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
             UserConnections.Connection counted,
             ArrivalMemory memory) {
         this.channel = channel;
+        this.state = node.state();
         this.calls = calls;
         this.authenticator = authenticator;
         this.access = node.access();
@@ -232,6 +238,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
                 return;
             }
             KafkaRequest request = read(bytes);
+            checkLoaded(request.api());
             if (BEFORE_LOGIN.contains(request.api())) {
                 run(request, answer);
                 return;
@@ -260,6 +267,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
             }
         } catch (RuntimeException | Error e) { // whatever it is, the client must not wait
             answer.response.completeExceptionally(e);
+        }
+    }
+
+    /**
+     * Clients take an unknown user, a missing permission or a missing offset for final, but they repeat a request whose connection closes.
+     * So a node that still loads its metadata serves only records, and only if it checks no users.
+     */
+    private void checkLoaded(KafkaApi api) {
+        if (api != KafkaApi.API_VERSIONS && (access.isEnforced() || !WHILE_LOADING.contains(api))) {
+            state.checkLoaded();
         }
     }
 

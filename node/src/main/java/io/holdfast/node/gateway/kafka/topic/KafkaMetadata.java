@@ -9,6 +9,7 @@ import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -17,6 +18,7 @@ import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -45,11 +47,13 @@ public final class KafkaMetadata {
     private final NodeContext node;
     private final KafkaTopics topics;
     private final KafkaTopicIds ids;
+    private final MetadataRefresh refresh;
     private final KafkaPermissions permissions;
 
     public KafkaMetadata(NodeContext node, KafkaTopics topics, KafkaPermissions permissions) {
         this.node = node;
         this.topics = topics;
+        this.refresh = new MetadataRefresh(node.state(), node.metadata(), node.executor());
         this.ids = new KafkaTopicIds(node.state());
         this.permissions = permissions;
     }
@@ -72,12 +76,13 @@ public final class KafkaMetadata {
                 && (version < SAYS_WHETHER_TO_CREATE || request.allowAutoTopicCreation());
         List<CompletableFuture<MetadataResponseTopic>> found = new ArrayList<>();
         if (all) {
+            node.state().checkLoaded();
             VisibleTopics.of(node, context)
                     .forEach(topic -> found.add(CompletableFuture.completedFuture(topic(topic))));
         } else {
             named.forEach(topic -> found.add(
                     !topic.topicId().equals(Uuid.ZERO_UUID)
-                            ? CompletableFuture.completedFuture(topic(context, topic.topicId()))
+                            ? topic(context, topic.topicId())
                             : topic(context, topic.name(), create)));
         }
         return GrpcFutures.all(found).thenApply(topics -> {
@@ -138,11 +143,28 @@ public final class KafkaMetadata {
         return node.access().permits(context, "GetTopic", Need.topic(Action.ACTION_DESCRIBE, topic));
     }
 
-    private MetadataResponseTopic topic(RequestContext context, Uuid id) {
-        TopicRow known = ids.find(id);
-        return known != null && permits(context, known.getName())
-                ? topic(known)
-                : new MetadataResponseTopic().setTopicId(id).setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID);
+    private CompletableFuture<MetadataResponseTopic> topic(RequestContext context, Uuid id) {
+        return find(
+                context,
+                () -> ids.find(id),
+                new MetadataResponseTopic().setTopicId(id).setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID));
+    }
+
+    /** Reports that a topic does not exist only after a refresh of the metadata. Without one, clients get an error that they retry. */
+    private CompletableFuture<MetadataResponseTopic> find(
+            RequestContext context, Supplier<@Nullable TopicRow> lookUp, MetadataResponseTopic unknown) {
+        Supplier<MetadataResponseTopic> answer = () -> {
+            TopicRow known = lookUp.get();
+            return known != null && permits(context, known.getName()) ? topic(known) : unknown;
+        };
+        if (lookUp.get() != null) {
+            return CompletableFuture.completedFuture(answer.get());
+        }
+        return refresh.refreshed()
+                .handleAsync(
+                        (ok, failure) ->
+                                failure == null ? answer.get() : unknown.setErrorCode(KafkaErrors.LEADER_NOT_AVAILABLE),
+                        node.executor());
     }
 
     private CompletableFuture<MetadataResponseTopic> topic(RequestContext context, String name, boolean create) {
@@ -150,8 +172,13 @@ public final class KafkaMetadata {
         if (known != null && maySee(context, name)) {
             return CompletableFuture.completedFuture(topic(known));
         }
-        if (known != null || !create || !Topic.isValid(name)) {
+        if (known != null || !Topic.isValid(name)) {
             return CompletableFuture.completedFuture(unknown(context, name));
+        }
+        if (!create) {
+            return maySee(context, name)
+                    ? find(context, () -> node.state().image().topic(name), unknown(context, name))
+                    : CompletableFuture.completedFuture(unknown(context, name));
         }
         return topics.create(context, name).handle((created, failure) -> {
             TopicRow now = node.state().image().topic(name);
