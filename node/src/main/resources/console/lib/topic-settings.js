@@ -13,6 +13,8 @@ export function retention(config) {
   return limits.length === 0 ? 'everything' : limits.join(', ');
 }
 
+const exists = (config) => config.partitions !== undefined;
+const hasKafkaPartitioner = (config) => config.partitioner === 'KAFKA';
 const spanValue = (text) => (text ? span(seconds(text)) : '');
 
 /** Inputs for the settings of a topic. @param {object} [config] what it has now */
@@ -21,7 +23,14 @@ export const settingsFields = (config = {}) => html`
   <label>Largest size of a partition <input name="retainBytes" placeholder="no limit, or 10GiB"
     .value=${Number(config.retainBytes) > 0 ? size(Number(config.retainBytes)) : ''}></label>
   <label>Ignore repeated message ids within <input name="dedupWindow" placeholder="never, or 1h" .value=${spanValue(config.dedupWindow)}></label>
-  <label class="check"><input type="checkbox" name="compact" ?checked=${Boolean(config.compaction)}> Keep only the last record of each key</label>`;
+  <label class="check"><input type="checkbox" name="compact" ?checked=${Boolean(config.compaction)}> Keep only the last record of each key</label>
+  <label>Largest batch of records <input name="maxMessageBytes" placeholder="limit of the nodes, or 2MiB"
+    .value=${config.maxMessageBytes > 0 ? size(config.maxMessageBytes) : ''}></label>
+  <label>Refuse timestamps older than <input name="timestampBeforeMax" placeholder="no limit, or 7d" .value=${spanValue(config.timestampBeforeMax)}></label>
+  <label>Refuse timestamps ahead by more than <input name="timestampAfterMax" placeholder="no limit, or 1h" .value=${spanValue(config.timestampAfterMax)}></label>
+  <label class="check"><input type="checkbox" name="stampAppendTime" ?checked=${Boolean(config.stampAppendTime)}> Use the time of the append as the timestamp</label>
+  <label class="check"><input type="checkbox" name="kafkaPartitioner" ?checked=${hasKafkaPartitioner(config)} ?disabled=${exists(config)}>
+    Place keys as Kafka's producers do (cannot be changed later)</label>`;
 
 /** The settings that differ from what the topic has, as a request needs them. */
 export function changedSettings(values, config = {}) {
@@ -38,6 +47,16 @@ export function changedSettings(values, config = {}) {
   const dedupWindow = parseSpan(values.dedupWindow);
   set('dedupWindow', dedupWindow, seconds(config.dedupWindow), dedupWindow ? `${dedupWindow}s` : null);
   set('compaction', Boolean(values.compact), Boolean(config.compaction), values.compact ? {} : null);
+  const maxMessageBytes = parseBytes(values.maxMessageBytes) ?? 0;
+  set('maxMessageBytes', maxMessageBytes, config.maxMessageBytes ?? 0, maxMessageBytes || null);
+  for (const name of ['timestampBeforeMax', 'timestampAfterMax']) {
+    const limit = parseSpan(values[name]);
+    set(name, limit, seconds(config[name]), limit ? `${limit}s` : null);
+  }
+  set('stampAppendTime', Boolean(values.stampAppendTime), Boolean(config.stampAppendTime), Boolean(values.stampAppendTime));
+  if (!exists(config) && values.kafkaPartitioner) {
+    changed.partitioner = 'KAFKA';
+  }
   return changed;
 }
 
@@ -50,6 +69,12 @@ export function settingsOptions(changed) {
     'dedup-window': time(changed.dedupWindow),
     compact: Boolean(changed.compaction),
     'no-compact': changed.compaction === null,
+    partitioner: changed.partitioner?.toLowerCase(),
+    'max-message-bytes': changed.maxMessageBytes === undefined ? undefined : size(changed.maxMessageBytes ?? 0),
+    'timestamp-before-max': time(changed.timestampBeforeMax),
+    'timestamp-after-max': time(changed.timestampAfterMax),
+    'stamp-append-time': changed.stampAppendTime === true,
+    'no-stamp-append-time': changed.stampAppendTime === false,
   };
 }
 

@@ -157,7 +157,7 @@ class KafkaAdminIT extends KafkaCluster {
         TopicConfig left = client.topics().get("settled").config();
         assertThat(left.retainFor()).isNull();
         assertThat(left.retainBytes()).isEqualTo(5_000_000);
-        assertThatThrownBy(() -> alter("settled", AlterConfigOp.OpType.SET, "segment.bytes", "1000000"))
+        assertThatThrownBy(() -> alter("settled", AlterConfigOp.OpType.SET, "segment.bytes", "small"))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("segment.bytes");

@@ -10,6 +10,7 @@ import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.node.config.ConfigException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ final class TopicCommand implements Runnable {
                 "Changes the settings of a topic. Settings that are not given stay as they are.",
                 "New replicas are copied in the background: see holdfast node list. A new partition takes over half"
                         + " of the keys of an existing one. Readers, consumer groups and ordered queue groups still"
-                        + " get the records of each key in order."
+                        + " get the records of each key in order. With Kafka's partitioner, most keys move and lose their order."
             })
     int update(
             @Mixin ConnectOptions connect,
@@ -93,8 +94,11 @@ final class TopicCommand implements Runnable {
                     Integer replicas,
             @Mixin TopicOptions options) {
         try (HoldfastClient client = connect.connect()) {
-            TopicConfig.Builder config =
-                    options.applyTo(client.topics().get(topic).config()).toBuilder();
+            TopicConfig before = client.topics().get(topic).config();
+            TopicConfig.Builder config = options.applyTo(before).toBuilder();
+            if (config.build().partitioner() != before.partitioner()) {
+                throw new ConfigException("create a new topic for another partitioner: it cannot be changed");
+            }
             if (partitions != null) {
                 config.partitions(partitions);
             }

@@ -1,8 +1,10 @@
 package io.holdfast.cli;
 
 import io.holdfast.client.Compaction;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.Units;
 import java.time.Duration;
 import java.util.Locale;
@@ -11,12 +13,17 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Settings of a topic: retention, deduplication, rate and compaction. Settings that are not given stay as they are. */
+/** Settings of a topic: retention, deduplication, rate, compaction, and rules for new records. Settings that are not given stay as they are. */
 public final class TopicOptions {
     enum Settled {
         keep,
         interest,
         work_queue
+    }
+
+    enum Keys {
+        ranges,
+        kafka
     }
 
     public static final class Sizes implements ITypeConverter<Long> {
@@ -125,8 +132,51 @@ public final class TopicOptions {
     @Nullable
     Duration keepTombstones;
 
+    @Option(
+            names = "--partitioner",
+            description =
+                    "How a key chooses its partition; it cannot be changed later. ranges: new partitions keep the"
+                            + " order of each key. kafka: as Kafka's producers, for topics that they write to. Default: ranges.")
+    @Nullable
+    Keys partitioner;
+
+    @Option(
+            names = "--max-message-bytes",
+            converter = Sizes.class,
+            paramLabel = "SIZE",
+            description = "Largest batch of new records, as it is sent, such as 2MiB. 0 means the limits of the nodes,"
+                    + " which is the default.")
+    @Nullable
+    Long maxMessageBytes;
+
+    @Option(
+            names = "--stamp-append-time",
+            negatable = true,
+            description = "Replace the timestamp of each new record by the time at which its leader accepts it.")
+    @Nullable
+    Boolean stampAppendTime;
+
+    @Option(
+            names = "--timestamp-before-max",
+            converter = TimeSpans.class,
+            paramLabel = "TIME",
+            description =
+                    "Refuse a record whose timestamp is more than this in the past. 0s means no limit. Default: no limit.")
+    @Nullable
+    Duration timestampBeforeMax;
+
+    @Option(
+            names = "--timestamp-after-max",
+            converter = TimeSpans.class,
+            paramLabel = "TIME",
+            description =
+                    "Refuse a record whose timestamp is more than this in the future. 0s means no limit. Default: no limit.")
+    @Nullable
+    Duration timestampAfterMax;
+
     TopicConfig applyTo(TopicConfig before) {
         TopicConfig.Builder config = before.toBuilder();
+        applyToNewRecords(config);
         if (retainFor != null) {
             if (retainFor.isZero()) {
                 config.retainFor(null);
@@ -158,6 +208,27 @@ public final class TopicOptions {
         }
         config.compaction(applyTo(before.compaction()));
         return config.build();
+    }
+
+    private void applyToNewRecords(TopicConfig.Builder config) {
+        if (partitioner != null) {
+            config.partitioner(Partitioner.valueOf(partitioner.name().toUpperCase(Locale.ROOT)));
+        }
+        if (maxMessageBytes != null) {
+            if (maxMessageBytes > Integer.MAX_VALUE) {
+                throw new ConfigException("use a --max-message-bytes below 2GiB");
+            }
+            config.maxMessageBytes(maxMessageBytes == 0 ? null : maxMessageBytes.intValue());
+        }
+        if (stampAppendTime != null) {
+            config.stampAppendTime(stampAppendTime);
+        }
+        if (timestampBeforeMax != null) {
+            config.timestampBeforeMax(timestampBeforeMax.isZero() ? null : timestampBeforeMax);
+        }
+        if (timestampAfterMax != null) {
+            config.timestampAfterMax(timestampAfterMax.isZero() ? null : timestampAfterMax);
+        }
     }
 
     private @Nullable Compaction applyTo(@Nullable Compaction before) {
@@ -209,6 +280,35 @@ public final class TopicOptions {
         }
         if (config.compaction() != null) {
             text.append(", compacted");
+        }
+        return text + textOfNewRecords(config);
+    }
+
+    private static String textOfNewRecords(TopicConfig config) {
+        StringBuilder text = new StringBuilder();
+        if (config.partitioner() == Partitioner.KAFKA) {
+            text.append(", Kafka's partitioner");
+        }
+        if (config.maxMessageBytes() != null) {
+            text.append(", batches of at most ")
+                    .append(config.maxMessageBytes())
+                    .append(" bytes");
+        }
+        if (config.stampAppendTime()) {
+            text.append(", append times as timestamps");
+        }
+        if (config.timestampBeforeMax() != null) {
+            text.append(", timestamps at most ")
+                    .append(TimeSpans.text(config.timestampBeforeMax()))
+                    .append(" in the past");
+        }
+        if (config.timestampAfterMax() != null) {
+            text.append(", timestamps at most ")
+                    .append(TimeSpans.text(config.timestampAfterMax()))
+                    .append(" in the future");
+        }
+        if (!config.kafkaSettings().isEmpty()) {
+            text.append(", ").append(config.kafkaSettings().size()).append(" settings that only Kafka's clients read");
         }
         return text.toString();
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * When a record is deleted that a later record of the same key, in the same partition, has replaced. Offsets do not change.
  *
  * @param after younger records are neither deleted nor do they replace others. A reader that reads the whole topic in less time
- *     finds the last value of every key. At most 1 year. null: 1 minute
+ *     finds the last value of every key. At most 1,000 years. null: 1 minute
  * @param within replaced records are deleted after this time at the latest, and earlier when half of the partition is new; 1 s to
  *     1 year. null: 10 minutes, or 1 day in partitions larger than 64 MiB
  * @param keepTombstones how long a record without a value, which deletes its key, stays after the records that it replaced; at most 10

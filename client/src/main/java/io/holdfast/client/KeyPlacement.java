@@ -33,14 +33,14 @@ final class KeyPlacement {
      * The partition of a key. While the previous partition of the key may have records of it in its buffer, that one is returned. It
      * refuses all these records together, and they then move to the new partition in order.
      */
-    int partitionOf(String topic, long hash) {
+    int partitionOf(String topic, byte[] key) {
         stale.removeIf(PartitionBuffer::isEmpty);
         for (PartitionBuffer buffer : stale) {
-            if (isOf(buffer, topic) && buffer.hadKey(hash)) {
+            if (isOf(buffer, topic) && buffer.hadKey(key)) {
                 return buffer.key().partition();
             }
         }
-        return known(topic, ranges(topic).partition(hash));
+        return known(topic, ranges(topic).partition(key));
     }
 
     /** False for a buffer of an earlier topic with the same name. */

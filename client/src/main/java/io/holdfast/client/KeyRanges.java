@@ -1,5 +1,8 @@
 package io.holdfast.client;
 
+import io.holdfast.record.KafkaKeyHash;
+import io.holdfast.record.KeyHash;
+import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.Route;
 import io.holdfast.v1.SplitOff;
 import java.util.ArrayList;
@@ -18,10 +21,14 @@ final class KeyRanges {
     private final Map<Integer, SplitOff> splitOff = new HashMap<>();
 
     private long topicId;
+    private boolean isKafkas;
+    private int batchBytesMax = Integer.MAX_VALUE;
 
     private KeyRanges(Collection<Route> routes) {
         for (Route route : routes) {
             topicId = route.getPartition().getTopicId();
+            isKafkas = route.getPartitioner() == Partitioner.PARTITIONER_KAFKA;
+            batchBytesMax = route.hasMaxMessageBytes() ? route.getMaxMessageBytes() : Integer.MAX_VALUE;
             int partition = route.getPartition().getPartition();
             long first = Integer.toUnsignedLong(route.getHashFirst());
             if (first <= Integer.toUnsignedLong(route.getHashLast())) {
@@ -43,9 +50,22 @@ final class KeyRanges {
         return topicId;
     }
 
-    /** The partition that the hash belongs to; -1 if the topic has none. */
-    int partition(long hash) {
-        Map.Entry<Long, Integer> range = byFirst.floorEntry(hash);
+    /** Whether ranges of hashes place the keys. Otherwise Kafka's partitioner does. */
+    boolean isByRange() {
+        return !isKafkas;
+    }
+
+    /** The topic's own limit for a batch. */
+    int batchBytesMax() {
+        return batchBytesMax;
+    }
+
+    /** The partition that the key belongs to; -1 if the topic has none. */
+    int partition(byte[] key) {
+        if (isKafkas) {
+            return KafkaKeyHash.partition(key, versions.size());
+        }
+        Map.Entry<Long, Integer> range = byFirst.floorEntry(KeyHash.of(key));
         return range == null ? -1 : range.getValue();
     }
 

@@ -71,8 +71,13 @@ final class PartitionBuffer {
     }
 
     /** Whether the partition had a key when the records of this buffer were placed. */
-    boolean hadKey(long hash) {
-        return placement.partition(hash) == key.partition();
+    boolean hadKey(byte[] recordKey) {
+        return placement.partition(recordKey) == key.partition();
+    }
+
+    /** Whether ranges of hashes place the keys of the topic. */
+    boolean isByRange() {
+        return placement.isByRange();
     }
 
     /** Sets the key ranges for later records, if the buffer is empty. */

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a partition, as a range of unsigned 32-bit hashes. The ranges of a topic's partitions cover all hashes and do not overlap.
+ * They do not apply to a topic with {@link Partitioner#KAFKA}.
  *
  * @param hashFirst 0 to 2^32 - 1, inclusive
  * @param hashLast inclusive; less than {@code hashFirst} while the partition has no keys yet

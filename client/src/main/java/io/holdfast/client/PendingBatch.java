@@ -229,7 +229,7 @@ final class PendingBatch {
                 .setPartition(buffer.key().toApi())
                 .setBatch(UnsafeByteOperations.unsafeWrap(frozen()))
                 .setScheduled(scheduled);
-        if (!byKey.isEmpty()) {
+        if (!byKey.isEmpty() && buffer.isByRange()) {
             request.setKeysVersion(keysVersion);
         }
         if (firstSequence >= 0) {

@@ -2,7 +2,6 @@ package io.holdfast.client;
 
 import io.holdfast.client.RoutingCache.PartitionKey;
 import io.holdfast.record.HeaderNames;
-import io.holdfast.record.KeyHash;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.record.RecordHeader;
@@ -74,7 +73,7 @@ final class RecordAccumulator {
         if (asked != null) {
             partition = asked;
         } else if (key != null) {
-            partition = placement.partitionOf(record.topic(), KeyHash.of(key));
+            partition = placement.partitionOf(record.topic(), key);
         } else {
             partition = placement.stickyPartition(record.topic());
         }
@@ -111,7 +110,9 @@ final class RecordAccumulator {
     /** The open batch of the buffer, if it has room for the record; else null. */
     private @Nullable PendingBatch openBatch(PartitionBuffer buffer, LogRecord record, int bytes, boolean scheduled) {
         PendingBatch open = buffer.open();
-        int batchBytesMax = Math.min(settings.batchBytesMax(), limits.get().batchBytes());
+        int ofTopic = placement.ranges(buffer.key().topic()).batchBytesMax();
+        int batchBytesMax = Math.min(
+                settings.batchBytesMax(), Math.min(ofTopic, limits.get().batchBytes()));
         if (open != null && !open.hasRoomFor(record, scheduled, bytes, batchBytesMax)) {
             seal(buffer);
             return null;
@@ -201,7 +202,7 @@ final class RecordAccumulator {
                 LogRecord record = records.get(i);
                 boolean byKey = batch.isByKey(i);
                 int partition = byKey
-                        ? placement.partitionOf(topic, KeyHash.of(placingKey(record)))
+                        ? placement.partitionOf(topic, placingKey(record))
                         : buffer.key().partition();
                 PartitionBuffer to = buffer(topic, partition);
                 int bytes = RecordBatchBuilder.sizeInBytesMax(record);

@@ -103,16 +103,28 @@ public final class TopicAdmin {
 
     /**
      * Replaces the configuration of a topic. If it keeps fewer records than before, others are deleted within seconds. Replicas are created
-     * or deleted in the background. Each new partition takes over half of the keys of an existing one.
+     * or deleted in the background. See {@link Partitioner} for the keys of new partitions.
      *
-     * @param config must not have fewer partitions than before. 0 keeps the number of partitions
+     * @param config must not have fewer partitions than before. 0 keeps the number of partitions, and the default partitioner keeps
+     *     that of the topic
      */
     public Topic update(String name, TopicConfig config) {
-        return update(UpdateTopicRequest.newBuilder()
+        UpdateTopicRequest.Builder request = UpdateTopicRequest.newBuilder()
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
-                .setUpdateMask(TopicMessages.ALL_SETTINGS)
-                .build());
+                .setUpdateMask(TopicMessages.ALL_SETTINGS);
+        if (config.partitioner() != Partitioner.RANGES) {
+            request.getUpdateMaskBuilder().addPaths("partitioner");
+        }
+        try {
+            return update(request.build());
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.INVALID_REQUEST || !TopicMessages.hasOnlyFirstSettings(request.getConfig())) {
+                throw e;
+            }
+            // An older node refuses names of settings that it does not know.
+            return update(request.setUpdateMask(TopicMessages.FIRST_SETTINGS).build());
+        }
     }
 
     private Topic update(UpdateTopicRequest request) {

@@ -1,6 +1,9 @@
 package io.holdfast.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * TopicConfig.builder().partitions(16).retainFor(Duration.ofDays(7)).build()
  * }</pre>
  *
- * <p>Use the builder: the constructor changes when settings are added.
+ * <p>Use the builder: new settings are not in older constructors.
  *
  * @param partitions 1 to 10,000; 0 for 1. It can be raised later, but not lowered
  * @param replicas copies of each partition, on as many nodes: 1, 3 or 5. 0 for 3, or for 1 in a cluster of one node
@@ -25,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param compaction of the records with the same key only the last one is kept. null: all are kept
  * @param publishBytesPerSecond bytes of new records that each partition accepts per second, as they are sent. More is refused with
  *     QUOTA_EXCEEDED. 0: no limit
+ * @param partitioner how a key chooses its partition. It cannot be changed later
+ * @param maxMessageBytes largest batch of new records, as it is sent. null: the limits of the nodes
+ * @param stampAppendTime each new record gets the time at which its leader accepted it as its timestamp
+ * @param timestampBeforeMax a record is refused if its timestamp is more than this before the leader's clock. null: no limit
+ * @param timestampAfterMax the same for a timestamp after the leader's clock
+ * @param kafkaSettings settings that Kafka's clients have set and read back, such as {@code segment.ms}. They have no effect
  */
 public record TopicConfig(
         int partitions,
@@ -36,7 +45,48 @@ public record TopicConfig(
         boolean rejectWhenFull,
         @Nullable Duration dedupWindow,
         @Nullable Compaction compaction,
-        long publishBytesPerSecond) {
+        long publishBytesPerSecond,
+        Partitioner partitioner,
+        @Nullable Integer maxMessageBytes,
+        boolean stampAppendTime,
+        @Nullable Duration timestampBeforeMax,
+        @Nullable Duration timestampAfterMax,
+        Map<String, String> kafkaSettings) {
+
+    public TopicConfig {
+        kafkaSettings = Collections.unmodifiableMap(new TreeMap<>(kafkaSettings));
+    }
+
+    /** With the defaults of the other settings. */
+    public TopicConfig(
+            int partitions,
+            int replicas,
+            @Nullable Duration retainFor,
+            long retainBytes,
+            SettledRetention settled,
+            boolean protectUnsettled,
+            boolean rejectWhenFull,
+            @Nullable Duration dedupWindow,
+            @Nullable Compaction compaction,
+            long publishBytesPerSecond) {
+        this(
+                partitions,
+                replicas,
+                retainFor,
+                retainBytes,
+                settled,
+                protectUnsettled,
+                rejectWhenFull,
+                dedupWindow,
+                compaction,
+                publishBytesPerSecond,
+                Partitioner.RANGES,
+                null,
+                false,
+                null,
+                null,
+                Map.of());
+    }
 
     public static Builder builder() {
         return new Builder();
@@ -55,6 +105,12 @@ public record TopicConfig(
         builder.dedupWindow = dedupWindow;
         builder.compaction = compaction;
         builder.publishBytesPerSecond = publishBytesPerSecond;
+        builder.partitioner = partitioner;
+        builder.maxMessageBytes = maxMessageBytes;
+        builder.stampAppendTime = stampAppendTime;
+        builder.timestampBeforeMax = timestampBeforeMax;
+        builder.timestampAfterMax = timestampAfterMax;
+        builder.kafkaSettings = kafkaSettings;
         return builder;
     }
 
@@ -70,6 +126,12 @@ public record TopicConfig(
         private @Nullable Duration dedupWindow;
         private @Nullable Compaction compaction;
         private long publishBytesPerSecond;
+        private Partitioner partitioner = Partitioner.RANGES;
+        private @Nullable Integer maxMessageBytes;
+        private boolean stampAppendTime;
+        private @Nullable Duration timestampBeforeMax;
+        private @Nullable Duration timestampAfterMax;
+        private Map<String, String> kafkaSettings = Map.of();
 
         private Builder() {}
 
@@ -123,6 +185,36 @@ public record TopicConfig(
             return this;
         }
 
+        public Builder partitioner(Partitioner partitioner) {
+            this.partitioner = partitioner;
+            return this;
+        }
+
+        public Builder maxMessageBytes(@Nullable Integer maxMessageBytes) {
+            this.maxMessageBytes = maxMessageBytes;
+            return this;
+        }
+
+        public Builder stampAppendTime(boolean stampAppendTime) {
+            this.stampAppendTime = stampAppendTime;
+            return this;
+        }
+
+        public Builder timestampBeforeMax(@Nullable Duration timestampBeforeMax) {
+            this.timestampBeforeMax = timestampBeforeMax;
+            return this;
+        }
+
+        public Builder timestampAfterMax(@Nullable Duration timestampAfterMax) {
+            this.timestampAfterMax = timestampAfterMax;
+            return this;
+        }
+
+        public Builder kafkaSettings(Map<String, String> kafkaSettings) {
+            this.kafkaSettings = kafkaSettings;
+            return this;
+        }
+
         public TopicConfig build() {
             return new TopicConfig(
                     partitions,
@@ -134,7 +226,13 @@ public record TopicConfig(
                     rejectWhenFull,
                     dedupWindow,
                     compaction,
-                    publishBytesPerSecond);
+                    publishBytesPerSecond,
+                    partitioner,
+                    maxMessageBytes,
+                    stampAppendTime,
+                    timestampBeforeMax,
+                    timestampAfterMax,
+                    kafkaSettings);
         }
     }
 }

@@ -158,6 +158,7 @@ final class RestoreRun {
         return TopicConfig.builder()
                 .partitions(config.partitions())
                 .replicas(config.replicas())
+                .partitioner(config.partitioner())
                 .build();
     }
 

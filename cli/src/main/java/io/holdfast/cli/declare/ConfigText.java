@@ -2,6 +2,7 @@ package io.holdfast.cli.declare;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Positions;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.Units;
@@ -23,6 +24,8 @@ import picocli.CommandLine.TypeConversionException;
  */
 public final class ConfigText {
     private static final String NONE = "none";
+    /** Values that are not written, because a new configuration has them. */
+    private static final List<Object> UNSET = List.of(0, 0L, false, Map.of(), Partitioner.RANGES);
 
     private ConfigText() {}
 
@@ -98,6 +101,9 @@ public final class ConfigText {
     }
 
     private static @Nullable Object value(RecordComponent component, JsonNode node, String place) {
+        if (component.getType() == Map.class) {
+            return texts(node, place);
+        }
         if (!node.isValueNode()) {
             throw new ConfigException(place + ": expected a single value");
         }
@@ -122,6 +128,21 @@ public final class ConfigText {
         } catch (IllegalArgumentException | TypeConversionException e) {
             throw new ConfigException(place + ": " + e.getMessage());
         }
+    }
+
+    /** A mapping replaces the whole earlier one. */
+    private static Map<String, String> texts(JsonNode node, String place) {
+        if (!node.isObject() && !node.asText().equals(NONE)) {
+            throw new ConfigException(place + ": write NAME: VALUE below it, one per line, or none");
+        }
+        Map<String, String> texts = new LinkedHashMap<>();
+        node.properties().forEach(one -> {
+            if (!one.getValue().isValueNode() || one.getValue().isNull()) {
+                throw new ConfigException(place + ": " + one.getKey() + ": expected a single value");
+            }
+            texts.put(one.getKey(), one.getValue().asText());
+        });
+        return texts;
     }
 
     private static boolean bool(String text) {
@@ -149,6 +170,13 @@ public final class ConfigText {
         if (type == Duration.class) {
             return Units.duration(text);
         }
+        if (type == Integer.class) {
+            long bytes = Units.bytes(text);
+            if (bytes > Integer.MAX_VALUE) {
+                throw new IllegalArgumentException("use a size below 2GiB");
+            }
+            return (int) bytes;
+        }
         if (type == Position.class) {
             return new Positions().convert(text);
         }
@@ -160,7 +188,7 @@ public final class ConfigText {
         Map<String, Object> settings = new LinkedHashMap<>();
         for (RecordComponent component : config.getClass().getRecordComponents()) {
             Object value = get(config, component);
-            if (value != null && !value.equals(0) && !value.equals(0L) && !value.equals(false)) {
+            if (value != null && (component.getType() == Integer.class || !UNSET.contains(value))) {
                 settings.put(settingName(component), text(component, value));
             }
         }
@@ -180,7 +208,7 @@ public final class ConfigText {
         if (value instanceof Record nested) {
             return text(nested);
         }
-        return isSize(component) ? sizeText((Long) value) : value;
+        return isSize(component) ? sizeText(((Number) value).longValue()) : value;
     }
 
     private static String name(Object choice) {

@@ -93,6 +93,9 @@ final class DeclaredChanges {
                 if (config.partitions() < before.partitions()) {
                     throw new ImpossibleChangeException("the number of partitions of a topic can only grow");
                 }
+                if (config.partitioner() != before.partitioner()) {
+                    throw new ImpossibleChangeException("the partitioner of a topic cannot be changed");
+                }
             };
             update(where, before, config, check, () -> client.topics().update(name, config));
         }

@@ -5,20 +5,34 @@ import com.google.protobuf.FieldMask;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.PartitionKeys;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.v1.Common;
 import io.holdfast.v1.Route;
 import io.holdfast.v1.SplitOff;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Messages of the topic and route services. */
 public final class TopicMessages {
-    /** Names all fields of a configuration. */
-    public static final FieldMask ALL_SETTINGS = mask(field -> true);
+    /** Names the fields that nodes of every version know. */
+    public static final FieldMask FIRST_SETTINGS =
+            mask(field -> !field.getOptions().hasExtension(Common.featureLevel));
+
+    /** Names all fields of a configuration that can be changed. */
+    public static final FieldMask ALL_SETTINGS =
+            mask(field -> field.getNumber() != io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER);
 
     private TopicMessages() {}
+
+    /** Whether a configuration sets only {@link #FIRST_SETTINGS}. */
+    public static boolean hasOnlyFirstSettings(io.holdfast.v1.TopicConfig config) {
+        return config.getAllFields().keySet().stream()
+                .allMatch(field -> FIRST_SETTINGS.getPathsList().contains(field.getName()));
+    }
 
     /** Names the fields that have another value. */
     public static FieldMask difference(io.holdfast.v1.TopicConfig before, io.holdfast.v1.TopicConfig after) {
@@ -56,6 +70,16 @@ public final class TopicMessages {
                 .dedupWindow(CommonMessages.ifSet(config.hasDedupWindow(), config.getDedupWindow()))
                 .compaction(config.hasCompaction() ? fromProto(config.getCompaction()) : null)
                 .publishBytesPerSecond(config.getPublishBytesPerSecond())
+                .partitioner(
+                        config.getPartitioner() == io.holdfast.v1.Partitioner.PARTITIONER_KAFKA
+                                ? Partitioner.KAFKA
+                                : Partitioner.RANGES)
+                .maxMessageBytes(config.hasMaxMessageBytes() ? config.getMaxMessageBytes() : null)
+                .stampAppendTime(config.getStampAppendTime())
+                .timestampBeforeMax(
+                        CommonMessages.ifSet(config.hasTimestampBeforeMax(), config.getTimestampBeforeMax()))
+                .timestampAfterMax(CommonMessages.ifSet(config.hasTimestampAfterMax(), config.getTimestampAfterMax()))
+                .kafkaSettings(config.getKafkaSettingsMap())
                 .build();
     }
 
@@ -83,7 +107,19 @@ public final class TopicMessages {
                 .setSettled(io.holdfast.v1.SettledRetention.valueOf("SETTLED_RETENTION_" + config.settled()))
                 .setProtectUnsettled(config.protectUnsettled())
                 .setRejectWhenFull(config.rejectWhenFull())
-                .setPublishBytesPerSecond(config.publishBytesPerSecond());
+                .setPublishBytesPerSecond(config.publishBytesPerSecond())
+                .setStampAppendTime(config.stampAppendTime())
+                .putAllKafkaSettings(config.kafkaSettings());
+        if (config.partitioner() == Partitioner.KAFKA) {
+            proto.setPartitioner(io.holdfast.v1.Partitioner.PARTITIONER_KAFKA);
+        }
+        Optional.ofNullable(config.maxMessageBytes()).ifPresent(proto::setMaxMessageBytes);
+        Optional.ofNullable(config.timestampBeforeMax())
+                .map(CommonMessages::toProto)
+                .ifPresent(proto::setTimestampBeforeMax);
+        Optional.ofNullable(config.timestampAfterMax())
+                .map(CommonMessages::toProto)
+                .ifPresent(proto::setTimestampAfterMax);
         Duration retainFor = config.retainFor();
         if (retainFor != null) {
             proto.setRetainFor(CommonMessages.toProto(retainFor));

@@ -1,21 +1,29 @@
 package io.holdfast.consensus.metadata;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.KeyRange;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.KafkaKeyHash;
 import io.holdfast.record.KeyHash;
+import io.holdfast.v1.Partitioner;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Maps key hashes to the partitions of a topic. The ranges of hashes are equal until a partition is split. Immutable. */
+/**
+ * Maps keys to the partitions of a topic. The ranges of hashes are equal until a partition is split. With Kafka's partitioner they stay equal,
+ * and place only records without a key. Immutable.
+ */
 public final class TopicKeys {
     private final int partitions;
+    private final boolean isKafkas;
     /** The partition of each range, by the first hash of the range; empty if all ranges are equal. */
     private final NavigableMap<Long, Integer> byFirst = new TreeMap<>();
 
     private TopicKeys(TopicRow topic) {
         partitions = topic.getAssignmentsCount();
+        isKafkas = !hasRanges(topic);
         if (hasGrown(topic)) {
             for (int p = 0; p < partitions; p++) {
                 if (!isSplitting(topic.getAssignments(p))) {
@@ -29,6 +37,11 @@ public final class TopicKeys {
         return new TopicKeys(topic);
     }
 
+    /** The partition of a key, or of a message id. */
+    public int partition(byte[] key) {
+        return isKafkas ? KafkaKeyHash.partition(key, partitions) : partition(KeyHash.of(key));
+    }
+
     /** @param hash see {@link KeyHash#of} */
     public int partition(long hash) {
         if (byFirst.isEmpty()) {
@@ -39,6 +52,23 @@ public final class TopicKeys {
             throw new IllegalStateException("no partition has key hash " + hash);
         }
         return range.getValue();
+    }
+
+    /** Whether ranges of hashes choose the partition of a key. */
+    public static boolean hasRanges(TopicRow topic) {
+        return topic.getConfig().getPartitioner() != Partitioner.PARTITIONER_KAFKA;
+    }
+
+    /**
+     * Checks a writer that says that it has chosen a partition by the ranges.
+     *
+     * @throws Refusal if the keys may belong to other partitions
+     */
+    public static void checkChosenByRange(TopicRow topic) {
+        if (!hasRanges(topic) && topic.getAssignmentsCount() > 1) {
+            throw Refusal.invalid("use a newer client, or let the node choose the partition: topic '" + topic.getName()
+                    + "' has Kafka's partitioner, but this client has placed keys by ranges of hashes");
+        }
     }
 
     /** Whether the ranges are stored explicitly, because they are no longer equal. */

@@ -9,13 +9,20 @@ import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
  * Adds partitions to a topic, in two steps (docs/design/cluster.md). First the new partitions exist but have no keys. Then the leader of
- * each parent partition reports the offset after which it refuses the keys that move, and the new partition takes them over.
+ * each parent partition reports the offset after which it refuses the keys that move, and the new partition takes them over. A topic
+ * with Kafka's partitioner has no ranges to split: its new partitions have keys at once.
  */
 public final class TopicSplits {
+    /** Why a topic with a dedup window cannot grow. */
+    public static final String HAS_DEDUP_WINDOW =
+            "remove the dedup window before you add partitions: message ids of a key that moves"
+                    + " would be unknown in its new partition";
+
     private final CommandContext context;
 
     TopicSplits(CommandContext context) {
@@ -35,6 +42,9 @@ public final class TopicSplits {
      * @throws IllegalArgumentException if there are not enough hashes
      */
     public static List<PartitionAssignment> plan(TopicRow topic, int more) {
+        if (!TopicKeys.hasRanges(topic)) {
+            return Collections.nCopies(more, PartitionAssignment.getDefaultInstance());
+        }
         List<Piece> pieces = new ArrayList<>();
         for (int p = 0; p < topic.getAssignmentsCount(); p++) {
             KeyRange range = TopicKeys.range(topic, p);
@@ -78,8 +88,7 @@ public final class TopicSplits {
             return image;
         }
         if (topic.getConfig().hasDedupWindow()) {
-            context.refuse("remove the dedup window before you add partitions: message ids of a key that moves"
-                    + " would be unknown in its new partition");
+            context.refuse(HAS_DEDUP_WINDOW);
             return image;
         }
         if (isUnderWay(topic)
@@ -88,10 +97,12 @@ public final class TopicSplits {
             context.refuse("try again in a moment: topic '" + topic.getName() + "' is still receiving new partitions");
             return image;
         }
-        TopicRow.Builder grown =
-                topic.toBuilder().setSplitVersion(context.index()).setVersion(context.index());
-        for (int p = 0; p < topic.getAssignmentsCount(); p++) {
-            grown.getAssignmentsBuilder(p).setKeys(TopicKeys.range(topic, p));
+        TopicRow.Builder grown = topic.toBuilder().setVersion(context.index());
+        if (TopicKeys.hasRanges(topic)) {
+            grown.setSplitVersion(context.index());
+            for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+                grown.getAssignmentsBuilder(p).setKeys(TopicKeys.range(topic, p));
+            }
         }
         command.getAssignmentsList()
                 .forEach(added -> grown.addAssignments(image.clusterNodes().withFounders(added)));

@@ -196,7 +196,11 @@ public final class RouteOperations {
                 .addAllReplicaNodes(assignment.getReplicaNodesList())
                 .setHashFirst(splitting ? 1 : keys.getFirst())
                 .setHashLast(splitting ? 0 : keys.getLast())
-                .setKeysVersion(assignment.getKeysVersion());
+                .setKeysVersion(assignment.getKeysVersion())
+                .setPartitioner(topic.getConfig().getPartitioner());
+        if (topic.getConfig().hasMaxMessageBytes()) {
+            route.setMaxMessageBytes(topic.getConfig().getMaxMessageBytes());
+        }
         if (assignment.hasParent() && !splitting) {
             route.setSplitOff(SplitOff.newBuilder()
                     .setParent(assignment.getParent().getPartition())

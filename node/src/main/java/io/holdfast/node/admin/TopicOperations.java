@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
@@ -57,7 +58,7 @@ public final class TopicOperations {
     private final AppendValidator appends;
     private final Executor executor;
     private final ScheduledExecutorService timer;
-    private final int partitionsMax;
+    private final Limits limits;
     private final TopicUpdates updates;
 
     TopicOperations(NodeContext node, AppendValidator appends) {
@@ -69,8 +70,8 @@ public final class TopicOperations {
         this.appends = appends;
         this.executor = node.executor();
         this.timer = node.timer();
-        this.partitionsMax = node.config().limits().partitionsPerTopicMax();
-        this.updates = new TopicUpdates(metadata, executor, partitionsMax);
+        this.limits = node.config().limits();
+        this.updates = new TopicUpdates(metadata, executor, limits);
     }
 
     /** The operations, by method. */
@@ -98,10 +99,11 @@ public final class TopicOperations {
                         request.getName(),
                         request.getConfig().getPartitions(),
                         request.getConfig().getReplicas(),
-                        partitionsMax)
+                        limits.partitionsPerTopicMax())
                 .toBuilder()
-                .setConfig(TopicPlan.changeable(request.getConfig()))
+                .setConfig(TopicSettings.checked(image, request.getConfig()))
                 .build();
+        TopicSettings.checkMessageBytes(request.getConfig(), limits);
         CreateTopicCommand command = request.getDeadLetters()
                 ? TopicPlan.forDeadLetters(equal)
                 : request.getKeysCount() == 0 ? equal : TopicPlan.withKeys(image, equal, request.getKeysList());
@@ -191,14 +193,21 @@ public final class TopicOperations {
     }
 
     private CompletableFuture<UpdateTopicResponse> updateTopic(RequestContext context, UpdateTopicRequest request) {
+        if (request.getPlanOnly()) {
+            return updates.plan(context, request).thenApply(this::updated);
+        }
         long deadline = context.deadlineNanos();
         return updates.run(context, request)
                 .thenCompose(reply -> metadata.appliedEverywhere(reply.getIndex())
                         .thenCompose(ok -> split(reply.getTopic().getTopicId(), deadline))
-                        .thenApply(ok -> UpdateTopicResponse.newBuilder()
-                                .setHeader(headers.header())
-                                .setTopic(toApi(reply.getTopic()))
-                                .build()));
+                        .thenApply(ok -> updated(toApi(reply.getTopic()))));
+    }
+
+    private UpdateTopicResponse updated(Topic topic) {
+        return UpdateTopicResponse.newBuilder()
+                .setHeader(headers.header())
+                .setTopic(topic)
+                .build();
     }
 
     /** Completes when all partitions have their keys, or after the deadline, which is not a failure. */

@@ -7,11 +7,13 @@ import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateTopicCommand;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UpdateMask;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.UpdateTopicRequest;
 import java.util.concurrent.CompletableFuture;
@@ -24,24 +26,44 @@ import java.util.concurrent.Executor;
 final class TopicUpdates {
     private final MetadataClient metadata;
     private final Executor executor;
-    private final int partitionsMax;
+    private final Limits limits;
 
-    TopicUpdates(MetadataClient metadata, Executor executor, int partitionsMax) {
+    TopicUpdates(MetadataClient metadata, Executor executor, Limits limits) {
         this.metadata = metadata;
         this.executor = executor;
-        this.partitionsMax = partitionsMax;
+        this.limits = limits;
     }
 
     /** Completes with the topic after the update. */
     CompletableFuture<MetadataReply> run(RequestContext context, UpdateTopicRequest request) {
         UpdateMask.check(request.getUpdateMask(), TopicConfig.class);
         return metadata.current(context.left())
-                .thenComposeAsync(image -> grow(context, image, request), executor)
-                .thenComposeAsync(topic -> write(context, topic, request), executor);
+                .thenComposeAsync(
+                        image -> grow(context, image, request)
+                                .thenComposeAsync(topic -> write(context, image, topic, request), executor),
+                        executor);
     }
 
-    /** Adds partitions if the request has a higher number, which needs a separate command. */
-    private CompletableFuture<TopicRow> grow(RequestContext context, MetadataImage image, UpdateTopicRequest request) {
+    /** Completes with the topic as it would be after the update. */
+    CompletableFuture<Topic> plan(RequestContext context, UpdateTopicRequest request) {
+        UpdateMask.check(request.getUpdateMask(), TopicConfig.class);
+        return metadata.current(context.left())
+                .thenApplyAsync(
+                        image -> {
+                            TopicRow topic = checked(image, request);
+                            TopicConfig wanted = wanted(topic, request);
+                            if (wanted.getPartitions() != topic.getAssignmentsCount()) {
+                                TopicPlan.grow(image, topic, wanted.getPartitions(), limits.partitionsPerTopicMax());
+                            }
+                            return TopicOperations.toApi(topic).toBuilder()
+                                    .setConfig(wanted)
+                                    .build();
+                        },
+                        executor);
+    }
+
+    /** Returns the topic, if it can get the settings of the request. */
+    private TopicRow checked(MetadataImage image, UpdateTopicRequest request) {
         TopicRow topic = image.topic(request.getName());
         if (topic == null) {
             throw Refusal.of(
@@ -55,13 +77,28 @@ final class TopicUpdates {
         if (wanted.getReplicas() != topic.getReplicas()) {
             TopicPlan.checkReplicas(wanted.getReplicas(), image);
         }
-        TopicPlan.changeable(wanted);
+        TopicSettings.checked(image, wanted);
+        if (wanted.getMaxMessageBytes() != topic.getConfig().getMaxMessageBytes()) {
+            TopicSettings.checkMessageBytes(wanted, limits);
+        }
+        if (wanted.getPartitioner() != topic.getConfig().getPartitioner()) {
+            throw Refusal.invalid("create a new topic for another partitioner: the keys of '" + topic.getName()
+                    + "' would be in two partitions");
+        }
+        return topic;
+    }
+
+    /** Adds partitions if the request has a higher number, which needs a separate command. */
+    private CompletableFuture<TopicRow> grow(RequestContext context, MetadataImage image, UpdateTopicRequest request) {
+        TopicRow topic = checked(image, request);
+        TopicConfig wanted = wanted(topic, request);
         if (wanted.getPartitions() == topic.getAssignmentsCount()) {
             return CompletableFuture.completedFuture(topic);
         }
         return metadata.submit(
                         MetadataCommand.newBuilder()
-                                .setAddPartitions(TopicPlan.grow(image, topic, wanted.getPartitions(), partitionsMax))
+                                .setAddPartitions(TopicPlan.grow(
+                                        image, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
                                 .build(),
                         context.left())
                 .thenApply(reply -> {
@@ -70,12 +107,13 @@ final class TopicUpdates {
                 });
     }
 
-    private CompletableFuture<MetadataReply> write(RequestContext context, TopicRow topic, UpdateTopicRequest request) {
+    private CompletableFuture<MetadataReply> write(
+            RequestContext context, MetadataImage image, TopicRow topic, UpdateTopicRequest request) {
         TopicConfig wanted = wanted(topic, request);
         MetadataCommand command = MetadataCommand.newBuilder()
                 .setUpdateTopic(UpdateTopicCommand.newBuilder()
                         .setName(request.getName())
-                        .setConfig(TopicPlan.changeable(wanted))
+                        .setConfig(TopicSettings.checked(image, wanted))
                         .setReplicas(wanted.getReplicas())
                         .setExpectedVersion(topic.getVersion()))
                 .build();

@@ -21,6 +21,7 @@ import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Sequence;
+import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.WriteOutcome;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -53,8 +54,16 @@ final class BatchPublisher {
      *
      * @param last result of the last part that was stored; the only one if the batch was appended whole
      * @param singles result of each record, some of which may have failed; null if the batch was appended whole
+     * @param timestampMs what the records got instead of their own timestamps; null if they kept them
      */
-    record Taken(AppendResult last, @Nullable List<PublishResult> singles) {
+    record Taken(
+            AppendResult last,
+            @Nullable List<PublishResult> singles,
+            @Nullable Long timestampMs) {
+        Taken(AppendResult last, @Nullable List<PublishResult> singles) {
+            this(last, singles, null);
+        }
+
         /** @throws Refusal if some of the records were not stored */
         Taken checkedWhole() {
             for (PublishResult single : singles == null ? List.<PublishResult>of() : singles) {
@@ -84,9 +93,35 @@ final class BatchPublisher {
         if (scheduled && expectedOffset != null) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
-        RecordBatch batch = new RecordBatch(bytes);
-        List<RecordBatch> parts = appends.accept(group, batch);
-        long windowMs = windowMs(group);
+        RecordBatch sent = new RecordBatch(bytes);
+        List<RecordBatch> accepted = appends.accept(group, sent);
+        TopicConfig topic = config(group);
+        long nowMs = System.currentTimeMillis();
+        List<RecordBatch> parts = TimestampRules.apply(topic, accepted, nowMs);
+        RecordBatch batch = accepted.contains(sent) ? parts.get(0) : sent;
+        if (!topic.getStampAppendTime()) {
+            return store(group, batch, parts, sequence, terms, scheduled);
+        }
+        if (parts.stream().mapToLong(RecordBatch::sizeInBytes).sum()
+                > appends.limits().batchBytesMax()) {
+            throw BatchCheck.tooLarge("send smaller batches: with its new timestamps, this one has more than "
+                    + appends.limits().batchBytesMax() + " bytes");
+        }
+        return store(group, batch, parts, sequence, terms, scheduled)
+                .thenApply(taken -> new Taken(
+                        taken.last, taken.singles, taken.last.duplicate() ? taken.last.appendTimeMs() : nowMs));
+    }
+
+    /** @param parts the batch itself, or its parts */
+    private CompletableFuture<Taken> store(
+            GroupId group,
+            RecordBatch batch,
+            List<RecordBatch> parts,
+            @Nullable Sequence sequence,
+            Terms terms,
+            boolean scheduled) {
+        Long expectedOffset = terms.expectedOffset();
+        long windowMs = Durations.toMillis(config(group).getDedupWindow());
         if (!parts.contains(batch)) {
             if (scheduled || expectedOffset != null || (windowMs > 0 && hasIds(parts))) {
                 throw BatchCheck.tooLarge(
@@ -125,11 +160,9 @@ final class BatchPublisher {
         return taken;
     }
 
-    private long windowMs(GroupId group) {
+    private TopicConfig config(GroupId group) {
         TopicRow topic = state.image().topic(group.topicId());
-        return topic == null || !topic.getConfig().hasDedupWindow()
-                ? 0
-                : Durations.toMillis(topic.getConfig().getDedupWindow());
+        return topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig();
     }
 
     private CompletableFuture<Taken> whole(GroupId group, RecordBatch batch, @Nullable Sequence sequence, Terms terms) {

@@ -15,7 +15,6 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
-import io.holdfast.record.KeyHash;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.ErrorReason;
@@ -63,6 +62,9 @@ final class RecordPublisher {
         }
         TopicRow topic = node.state().topic(request.getTopic(), request.getTopicId());
         if (request.hasPartition()) {
+            if (request.hasKeysVersion()) {
+                TopicKeys.checkChosenByRange(topic);
+            }
             return publishTo(context, topic, request.getPartition(), request);
         }
         if (request.hasSequence() || request.hasExpectedOffset() || request.hasKeysVersion()) {
@@ -80,19 +82,19 @@ final class RecordPublisher {
         for (int i = 0; i < request.getRecordsCount(); i++) {
             Record record = request.getRecords(i);
             int partition = record.hasKey()
-                    ? keys.partition(KeyHash.of(record.getKey().toByteArray()))
+                    ? keys.partition(record.getKey().toByteArray())
                     : record.getMessageId().isEmpty()
                             ? keyless
-                            : keys.partition(KeyHash.of(record.getMessageId().getBytes(UTF_8)));
+                            : keys.partition(record.getMessageId().getBytes(UTF_8));
             byPartition.computeIfAbsent(partition, p -> new ArrayList<>()).add(i);
         }
         PublishResult[] results = new PublishResult[request.getRecordsCount()];
         List<CompletableFuture<ByteString>> parts = new ArrayList<>();
         byPartition.forEach((partition, positions) -> {
-            PublishRequest.Builder part = request.toBuilder()
-                    .clearRecords()
-                    .setPartition(partition)
-                    .setKeysVersion(topic.getAssignments(partition).getKeysVersion());
+            PublishRequest.Builder part = request.toBuilder().clearRecords().setPartition(partition);
+            if (TopicKeys.hasRanges(topic)) {
+                part.setKeysVersion(topic.getAssignments(partition).getKeysVersion());
+            }
             positions.forEach(i -> part.addRecords(request.getRecords(i)));
             parts.add(retryIfKeysMoved(
                             context, part.build(), publishTo(context, topic, partition, part.build()), deadlineNanos)

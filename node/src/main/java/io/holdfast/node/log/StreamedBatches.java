@@ -2,6 +2,7 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
@@ -53,6 +54,9 @@ final class StreamedBatches {
         TopicPartition partition = request.getPartition();
         node.access().check(context, "Publish", Need.topic(Action.ACTION_PUBLISH, partition.getTopic()));
         GroupId group = node.state().group(partition);
+        if (request.hasKeysVersion()) {
+            TopicKeys.checkChosenByRange(node.state().topic(partition.getTopic(), group.topicId()));
+        }
         ByteBuffer batch = request.getBatch().asReadOnlyByteBuffer();
         Sequence sequence = request.hasSequence() ? request.getSequence() : null;
         Terms terms = Terms.NONE
@@ -72,6 +76,10 @@ final class StreamedBatches {
                         .header()
                         .setSessionToken(Headers.token(ByteString.EMPTY, group, last.highWatermark())))
                 .setAppendTime(Headers.timestamp(last.appendTimeMs()));
+        Long timestampMs = taken.timestampMs();
+        if (timestampMs != null) {
+            stored.setRecordTimestamp(Headers.timestamp(timestampMs));
+        }
         List<PublishResult> singles = taken.singles();
         return singles != null
                 ? stored.setRecordCount(singles.size()).addAllResults(singles).build()

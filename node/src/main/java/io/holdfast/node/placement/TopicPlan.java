@@ -1,6 +1,5 @@
 package io.holdfast.node.placement;
 
-import com.google.protobuf.Duration;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicSplits;
@@ -11,12 +10,10 @@ import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.v1.Compaction;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.PartitionKeys;
-import io.holdfast.v1.SettledRetention;
-import io.holdfast.v1.TopicConfig;
+import io.holdfast.v1.Partitioner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +26,6 @@ public final class TopicPlan {
     /** Stands for the queue group of a restored dead-letter topic. */
     private static final long RESTORED_GROUP = Long.MAX_VALUE;
 
-    private static final long DEDUP_SECONDS_MAX = 7 * 86_400;
-    private static final long YEAR_SECONDS = 366L * 86_400;
-    private static final long RETAIN_SECONDS_MAX = 1000 * YEAR_SECONDS;
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
     private static final int REPLICAS_DEFAULT = 3;
 
@@ -61,8 +55,7 @@ public final class TopicPlan {
             throw Refusal.invalid(
                     "request 1 to " + partitionsMax + " partitions, not " + Integer.toUnsignedString(partitions));
         }
-        int nodes = Math.max(nodesMeant, image.nodes().size());
-        int copies = replicas == 0 ? Math.min(REPLICAS_DEFAULT, nodes % 2 == 0 ? nodes - 1 : nodes) : replicas;
+        int copies = replicas == 0 ? defaultReplicas(image, nodesMeant) : replicas;
         checkOdd(copies);
         try {
             return CreateTopicCommand.newBuilder()
@@ -75,10 +68,19 @@ public final class TopicPlan {
         }
     }
 
+    /** @param nodesMeant see {@link #plan} */
+    public static int defaultReplicas(MetadataImage image, int nodesMeant) {
+        int nodes = Math.max(nodesMeant, image.nodes().size());
+        return Math.min(REPLICAS_DEFAULT, nodes % 2 == 0 ? nodes - 1 : nodes);
+    }
+
     /** @throws Refusal if the ranges do not cover every hash exactly once, with one range per partition */
     public static CreateTopicCommand withKeys(
             MetadataImage image, CreateTopicCommand command, List<PartitionKeys> keys) {
         int partitions = command.getAssignmentsCount();
+        if (command.getConfig().getPartitioner() == Partitioner.PARTITIONER_KAFKA) {
+            throw Refusal.invalid("leave out the keys of the partitions: Kafka's partitioner has no ranges of hashes");
+        }
         if (keys.size() != partitions) {
             throw Refusal.invalid("set the keys of all partitions, or of none");
         }
@@ -125,7 +127,7 @@ public final class TopicPlan {
     }
 
     /**
-     * Adds partitions to a topic. Each takes over half of another one's keys.
+     * Adds partitions to a topic. See {@link TopicSplits} for their keys.
      *
      * @param partitions the new total number of partitions
      * @throws Refusal if that is not possible
@@ -141,6 +143,9 @@ public final class TopicPlan {
         }
         if (topic.getDeadLettersOf() != 0) {
             throw Refusal.invalid("use one partition for a dead-letter topic");
+        }
+        if (topic.getConfig().hasDedupWindow()) {
+            throw Refusal.invalid(TopicSplits.HAS_DEDUP_WINDOW);
         }
         try {
             List<PartitionAssignment> pieces = TopicSplits.plan(topic, partitions - now);
@@ -183,54 +188,5 @@ public final class TopicPlan {
             throw Refusal.invalid("request 1, 3 or 5 replicas, not " + Integer.toUnsignedString(replicas)
                     + ": an even number needs one replica more and tolerates no additional failure");
         }
-    }
-
-    /**
-     * Validates the settings that can be changed later: retention, limits, deduplication and compaction. Removes partitions and replicas
-     * from the result.
-     */
-    public static TopicConfig changeable(TopicConfig config) {
-        if (config.hasRetainFor()
-                && (config.getRetainFor().getSeconds() < 1
-                        || config.getRetainFor().getSeconds() > RETAIN_SECONDS_MAX)) {
-            throw Refusal.invalid("retain records for 1 s to 1,000 years");
-        }
-        if (config.getPublishBytesPerSecond() < 0) {
-            throw Refusal.invalid("use a publish_bytes_per_second of 0 or more");
-        }
-        if (config.getRetainBytes() < 0) {
-            throw Refusal.invalid("use a retain_bytes of 0 or more");
-        }
-        if (config.hasDedupWindow()
-                && (config.getDedupWindow().getSeconds() < 1
-                        || config.getDedupWindow().getSeconds() > DEDUP_SECONDS_MAX)) {
-            throw Refusal.invalid("use a dedup window of 1 s to 7 days");
-        }
-        if (config.hasCompaction()) {
-            check(config.getCompaction());
-        }
-        if (config.getSettled() == SettledRetention.UNRECOGNIZED) {
-            throw Refusal.invalid("choose a retention that this version knows");
-        }
-        if (config.getRejectWhenFull() && config.getRetainBytes() == 0) {
-            throw Refusal.invalid("set retain_bytes, which determines when a partition is full");
-        }
-        return config.toBuilder().clearPartitions().clearReplicas().build();
-    }
-
-    private static void check(Compaction compaction) {
-        if (compaction.hasAfter() && !isWithin(compaction.getAfter(), 0, YEAR_SECONDS)) {
-            throw Refusal.invalid("set compaction.after to 0 s to 1 year");
-        }
-        if (compaction.hasWithin() && !isWithin(compaction.getWithin(), 1, YEAR_SECONDS)) {
-            throw Refusal.invalid("set compaction.within to 1 s to 1 year");
-        }
-        if (compaction.hasKeepTombstones() && !isWithin(compaction.getKeepTombstones(), 0, 10 * YEAR_SECONDS)) {
-            throw Refusal.invalid("keep tombstones for 0 s to 10 years");
-        }
-    }
-
-    private static boolean isWithin(Duration duration, long secondsMin, long secondsMax) {
-        return duration.getSeconds() >= secondsMin && duration.getSeconds() <= secondsMax && duration.getNanos() >= 0;
     }
 }

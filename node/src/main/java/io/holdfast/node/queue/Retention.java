@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -94,7 +95,7 @@ final class Retention implements AutoCloseable {
                         rejects && config.getRetainBytes() > 0 && replica.log().bytesKept() >= config.getRetainBytes());
         long limit = replica.log().startOffset();
         if (config.hasRetainFor()) {
-            long oldest = System.currentTimeMillis() - config.getRetainFor().getSeconds() * 1000;
+            long oldest = System.currentTimeMillis() - Durations.toMillis(config.getRetainFor());
             limit = Math.max(limit, replica.log().offsetAt(oldest));
         }
         if (config.getRetainBytes() > 0 && !config.getRejectWhenFull()) {

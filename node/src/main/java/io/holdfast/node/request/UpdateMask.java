@@ -10,8 +10,10 @@ import java.util.Map;
 
 /** The settings that an update changes, and the version that it is meant for. Any thread. */
 public final class UpdateMask {
-    private static final MergeOptions REPLACE =
-            new MergeOptions().setReplaceMessageFields(true).setReplacePrimitiveFields(true);
+    private static final MergeOptions REPLACE = new MergeOptions()
+            .setReplaceMessageFields(true)
+            .setReplacePrimitiveFields(true)
+            .setReplaceRepeatedFields(true);
 
     private UpdateMask() {}
 

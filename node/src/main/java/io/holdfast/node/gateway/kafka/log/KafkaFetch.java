@@ -166,7 +166,9 @@ public final class KafkaFetch {
                             asked.setFetchOffset(found.getNextOffset()); // the fetch waits for a record from there on
                             return withOffsets(answer, replica);
                         }
-                        return withOffsets(answer, replica).setRecords(records(offset, found));
+                        return withOffsets(answer, replica)
+                                .setRecords(
+                                        AppendTimes.flagged(node.state().image().topic(topic), records(offset, found)));
                     })
                     .exceptionally(failure -> answer.setErrorCode(KafkaErrors.ofRead(failure)));
         } catch (RuntimeException e) {

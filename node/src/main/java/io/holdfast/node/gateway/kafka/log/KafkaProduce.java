@@ -5,6 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.log.TimestampRules;
+import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaProduce {
     /** Of one request. Each needs far more memory than the smallest one has bytes. */
     private static final int BATCHES_MAX = 1 << 15;
+
+    private static final short INVALID_TIMESTAMP = 32;
 
     private final GatewayOperations operations;
     private final Supplier<RequestContext> context;
@@ -150,7 +154,8 @@ public final class KafkaProduce {
     private static PartitionProduceResponse add(
             PartitionProduceResponse before, ByteBuffer batch, PublishStreamResponse next) {
         if (next.hasError()) {
-            return before.setErrorCode(KafkaErrors.ofBatch(next.getError(), batch))
+            boolean isTimestamp = next.getError().containsMetadata(TimestampRules.REFUSED);
+            return before.setErrorCode(isTimestamp ? INVALID_TIMESTAMP : KafkaErrors.ofBatch(next.getError(), batch))
                     .setErrorMessage(next.getError().getMessage())
                     .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch
         }
@@ -159,7 +164,8 @@ public final class KafkaProduce {
                 ? before
                 : before.setBaseOffset(
                                 stored.getOffsetUnknown() ? -1 : stored.getFirstOffset() - stored.getAlreadyStored())
-                        .setLogAppendTimeMs(-1)
+                        .setLogAppendTimeMs(
+                                stored.hasRecordTimestamp() ? Headers.millis(stored.getRecordTimestamp()) : -1)
                         .setLogStartOffset(0);
     }
 

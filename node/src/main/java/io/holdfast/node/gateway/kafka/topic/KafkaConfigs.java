@@ -1,11 +1,14 @@
 package io.holdfast.node.gateway.kafka.topic;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
@@ -19,7 +22,6 @@ import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.UpdateTopicRequest;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigType;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -52,7 +55,7 @@ public final class KafkaConfigs {
     private static final byte GROUP = 32;
 
     static final byte SET = 0;
-    private static final byte TO_DEFAULT = 1;
+    static final byte TO_DEFAULT = 1;
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
 
@@ -61,6 +64,11 @@ public final class KafkaConfigs {
     private static final byte FROM_DEFAULT = 5;
 
     private static final int ATTEMPTS = 5;
+    private static final FieldMask ALL_FIELDS = FieldMask.newBuilder()
+            .addAllPaths(TopicConfig.getDescriptor().getFields().stream()
+                    .map(FieldDescriptor::getName)
+                    .toList())
+            .build();
 
     private final NodeContext node;
     private final GatewayOperations operations;
@@ -134,20 +142,19 @@ public final class KafkaConfigs {
     private CompletableFuture<List<DescribeConfigsResourceResult>> settings(
             RequestContext context, DescribeConfigsResource resource) {
         return switch (resource.resourceType()) {
-            case TOPIC ->
-                topic(context, resource.resourceName()).thenApply(topic -> settings(topic.getConfig(), node.config()));
+            case TOPIC -> topic(context, resource.resourceName()).thenApply(topic -> settings(topic.getConfig(), node));
             case BROKER ->
                 permitted(
                         context,
                         "DescribeCluster",
                         Need.cluster(Action.ACTION_DESCRIBE),
-                        () -> settings(node.config()));
+                        () -> fixed(ofNode(), FROM_FILE));
             case GROUP ->
                 permitted(
                         context,
                         "DescribeConfigs",
                         Need.group(Action.ACTION_DESCRIBE, resource.resourceName()),
-                        KafkaConfigs::ofGroups);
+                        () -> fixed(FixedSettings.OF_GROUPS, FROM_DEFAULT));
             default ->
                 CompletableFuture.failedFuture(Refusal.invalid(
                         "ask for the settings of topics, brokers or groups: others are not available here"));
@@ -158,15 +165,9 @@ public final class KafkaConfigs {
         try {
             node.access().check(context, call, need);
             return CompletableFuture.completedFuture(result.get());
-        } catch (Refusal e) {
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    private static List<DescribeConfigsResourceResult> ofGroups() {
-        List<DescribeConfigsResourceResult> all = new ArrayList<>();
-        KafkaGroupSettings.ALL.forEach((name, value) -> all.add(fixed(name, value)));
-        return all;
     }
 
     private CompletableFuture<Topic> topic(RequestContext context, String name) {
@@ -178,36 +179,35 @@ public final class KafkaConfigs {
                 .thenApply(found -> found.getTopic());
     }
 
-    private static List<DescribeConfigsResourceResult> settings(TopicConfig topic, NodeConfig node) {
+    /** The settings of a topic, for Kafka's clients. */
+    static List<DescribeConfigsResourceResult> settings(TopicConfig topic, NodeContext node) {
+        Set<String> set = KafkaTopicSettings.set(topic).keySet();
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
-        KafkaTopicSettings.of(topic)
+        KafkaTopicSettings.shown(topic, messageBytesMax(topic, node))
                 .forEach((name, value) -> all.add(new DescribeConfigsResourceResult()
                         .setName(name)
                         .setValue(value)
-                        .setConfigSource(
-                                value.equals(KafkaTopicSettings.DEFAULTS.get(name)) ? FROM_DEFAULT : FROM_TOPIC)));
-        all.add(fixed("compression.type", "producer"));
-        all.add(fixed("max.message.bytes", node.limits().batchBytesMax()));
-        all.add(fixed("message.timestamp.type", "CreateTime"));
-        all.add(fixed("min.insync.replicas", topic.getReplicas() / 2 + 1));
+                        .setConfigType((byte) KafkaSetting.named(name).type().ordinal())
+                        .setConfigSource(set.contains(name) ? FROM_TOPIC : FROM_DEFAULT)));
         return all;
     }
 
-    private static List<DescribeConfigsResourceResult> settings(NodeConfig node) {
-        return new ArrayList<>(List.of(
-                fixed("auto.create.topics.enable", node.kafkaCreatesTopics()).setConfigSource(FROM_FILE),
-                fixed("broker.rack", node.rack()).setConfigSource(FROM_FILE),
-                fixed("message.max.bytes", node.limits().batchBytesMax()).setConfigSource(FROM_FILE),
-                fixed("node.id", node.nodeId()).setConfigSource(FROM_FILE),
-                fixed("num.partitions", node.kafkaPartitions()).setConfigSource(FROM_FILE)));
+    private static int messageBytesMax(TopicConfig topic, NodeContext node) {
+        return MessageLimits.of(topic, node.config().limits()).messageBytes();
     }
 
-    private static DescribeConfigsResourceResult fixed(String name, Object value) {
-        return new DescribeConfigsResourceResult()
+    private Map<String, String> ofNode() {
+        return FixedSettings.ofNode(node, messageBytesMax(TopicConfig.getDefaultInstance(), node));
+    }
+
+    private static List<DescribeConfigsResourceResult> fixed(Map<String, String> settings, byte source) {
+        List<DescribeConfigsResourceResult> all = new ArrayList<>();
+        settings.forEach((name, value) -> all.add(new DescribeConfigsResourceResult()
                 .setName(name)
-                .setValue(value.toString())
+                .setValue(value)
                 .setReadOnly(true)
-                .setConfigSource(FROM_DEFAULT);
+                .setConfigSource(source)));
+        return all;
     }
 
     public CompletableFuture<IncrementalAlterConfigsResponseData> alter(
@@ -228,7 +228,8 @@ public final class KafkaConfigs {
                     .setResourceType(resource.resourceType())
                     .setResourceName(resource.resourceName());
             changes.resources().add(change);
-            Set<String> unnamed = new LinkedHashSet<>(KafkaTopicSettings.DEFAULTS.keySet());
+            Set<String> unnamed = new LinkedHashSet<>(KafkaSetting.CURRENT.keySet());
+            unnamed.addAll(KafkaSetting.FORMER.keySet());
             for (AlterConfigsRequestData.AlterableConfig one : resource.configs()) {
                 unnamed.remove(one.name());
                 change.configs()
@@ -264,7 +265,16 @@ public final class KafkaConfigs {
                         checked -> alter(checked, resource, validateOnly, ATTEMPTS));
             case GROUP ->
                 permitted(context, "AlterConfigs", Need.group(Action.ACTION_ALTER, resource.resourceName()), () -> {
-                    KafkaGroupSettings.check(resource.configs());
+                    FixedSettings.check(
+                            FixedSettings.OF_GROUPS,
+                            resource.configs(),
+                            "For other settings, create the queue group with holdfast queue create");
+                    return null;
+                });
+            case BROKER ->
+                permitted(context, "AlterConfigs", Need.cluster(Action.ACTION_ALTER), () -> {
+                    FixedSettings.check(
+                            ofNode(), resource.configs(), "Change settings of nodes in their configuration");
                     return null;
                 });
             default ->
@@ -290,18 +300,16 @@ public final class KafkaConfigs {
     private CompletableFuture<Void> alter(
             RequestContext context, AlterConfigsResource resource, boolean validateOnly, int attempts) {
         return topic(context, resource.resourceName()).thenCompose(topic -> {
-            TopicConfig wanted = KafkaTopicSettings.changed(topic.getConfig(), changes(topic, resource));
-            if (validateOnly || wanted.equals(topic.getConfig())) {
+            TopicConfig wanted = wanted(topic.getConfig(), resource);
+            if (wanted.equals(topic.getConfig())) {
 
                 return CompletableFuture.completedFuture(null);
             }
             UpdateTopicRequest update = UpdateTopicRequest.newBuilder()
                     .setName(topic.getName())
                     .setConfig(wanted)
-                    .setUpdateMask(FieldMask.newBuilder()
-                            .addPaths("retain_for")
-                            .addPaths("retain_bytes")
-                            .addPaths("compaction"))
+                    .setUpdateMask(ALL_FIELDS)
+                    .setPlanOnly(validateOnly)
                     .setExpectedVersion(topic.getVersion())
                     .build();
             return operations
@@ -309,42 +317,48 @@ public final class KafkaConfigs {
                     .<Void>thenApply(ok -> null)
                     .exceptionallyCompose(failure -> attempts > 1
                                     && Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_VERSION_MISMATCH
-                            ? alter(context, resource, false, attempts - 1)
+                            ? alter(context, resource, validateOnly, attempts - 1)
                             : CompletableFuture.failedFuture(failure));
         });
     }
 
-    /** New values by name; null for the default. */
-    private Map<String, @Nullable String> changes(Topic topic, AlterConfigsResource resource) {
-        Map<String, String> before = new LinkedHashMap<>();
-        settings(topic.getConfig(), node.config()).forEach(one -> before.put(one.name(), one.value()));
+    private TopicConfig wanted(TopicConfig before, AlterConfigsResource resource) {
+        Map<String, String> shown = KafkaTopicSettings.shown(before, messageBytesMax(before, node));
         Map<String, @Nullable String> changes = new LinkedHashMap<>();
-        for (AlterableConfig one : resource.configs()) {
-            String value = one.value() == null ? "" : one.value();
-            boolean isList = one.name().equals(KafkaTopicSettings.CLEANUP_POLICY);
-            switch (one.configOperation()) {
-                case SET -> {
-                    if (!value.equals(before.get(one.name()))) { // tools repeat what they have read
-                        changes.put(one.name(), value);
-                    }
-                }
-                case TO_DEFAULT -> changes.put(one.name(), null);
-                case APPEND, SUBTRACT -> {
-                    if (!isList) {
-                        throw Refusal.invalid("set '" + one.name() + "' to a new value: it is no list");
-                    }
-                    Set<String> items = new LinkedHashSet<>(
-                            Arrays.asList(before.getOrDefault(one.name(), "").split(",")));
-                    if (one.configOperation() == APPEND) {
-                        items.addAll(Arrays.asList(value.split(",")));
-                    } else {
-                        items.removeAll(Arrays.asList(value.split(",")));
-                    }
-                    changes.put(one.name(), String.join(",", items));
-                }
-                default -> throw Refusal.invalid("use another version of Kafka's tools: the change is not known");
-            }
+        resource.configs().forEach(one -> changes.put(one.name(), newValue(one, shown)));
+        TopicConfig after = KafkaTopicSettings.changed(before, changes);
+        MetadataImage image = node.state().image();
+        if (image.supports(2)) {
+            return after;
         }
-        return changes;
+        changes.forEach((name, value) -> {
+            boolean isNew = value != null && !value.equals(shown.get(name)); // tools repeat what they have read
+            if (isNew && !KafkaTopicSettings.worksAtFirstLevel(name, changes.keySet(), after)) {
+                FeatureLevel.require(image, 2, "this value of '" + name + "'");
+            }
+        });
+        return KafkaTopicSettings.atFirstLevel(after);
+    }
+
+    /** Null for the default. */
+    private static @Nullable String newValue(AlterableConfig change, Map<String, String> before) {
+        String value = change.value() == null ? "" : change.value();
+        return switch (change.configOperation()) {
+            case SET -> value;
+            case TO_DEFAULT -> null;
+            case APPEND, SUBTRACT -> {
+                if (KafkaSetting.named(change.name()).type() != ConfigType.LIST) {
+                    throw Refusal.invalid("set '" + change.name() + "' to a new value: it is no list");
+                }
+                Set<String> items = new LinkedHashSet<>(KafkaSetting.items(before.getOrDefault(change.name(), "")));
+                if (change.configOperation() == APPEND) {
+                    items.addAll(KafkaSetting.items(value));
+                } else {
+                    items.removeAll(KafkaSetting.items(value));
+                }
+                yield String.join(",", items);
+            }
+            default -> throw Refusal.invalid("use another version of Kafka's tools: the change is not known");
+        };
     }
 }

@@ -1,208 +1,207 @@
 package io.holdfast.node.gateway.kafka.topic;
 
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.AFTER_MS;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.APPEND_TIME;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.BEFORE_MS;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.CLEANUP_POLICY;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.COMPACT;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.COMPACTION_DELAY_MS;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.COMPACTION_LAG_MS;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.DELETE;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.DIFFERENCE_MS;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.IN_SYNC_REPLICAS;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.MESSAGE_BYTES;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.RETENTION_BYTES;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.RETENTION_MS;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.TIMESTAMP_TYPE;
+import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.TOMBSTONES_MS;
+
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.admin.TopicSettings;
 import io.holdfast.v1.Compaction;
 import io.holdfast.v1.TopicConfig;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of topics under Kafka's names, as text. As in Kafka, a topic with {@code cleanup.policy=compact} deletes no records by age or size;
- * unlike Kafka, it forgets these limits.
+ * Translates between the configuration of a topic and Kafka's settings.
+ *
+ * <p>The fields of the configuration say what holds. A value that they do not give back is also kept as text, in {@code kafka_settings}: one
+ * without effect, one that the cleanup policy suspends, or one beyond the range of its field. Such a text counts only while it agrees with the
+ * fields, because other protocols change only those.
  */
 final class KafkaTopicSettings {
-    static final String CLEANUP_POLICY = "cleanup.policy";
-    private static final String RETENTION_MS = "retention.ms";
-    private static final String RETENTION_BYTES = "retention.bytes";
-    private static final String TOMBSTONES_MS = "delete.retention.ms";
-    private static final String COMPACTION_LAG_MS = "min.compaction.lag.ms";
-    private static final String COMPACTION_DELAY_MS = "max.compaction.lag.ms";
+    private static final long MILLIS_MAX = TopicSettings.SECONDS_MAX * 1000;
+    /** Larger sizes are no limit. The numbers of JavaScript are exact up to here. */
+    private static final long BYTES_MAX = 1L << 53;
+
+    private static final Set<String> OF_RETENTION = Set.of(RETENTION_MS, RETENTION_BYTES);
     private static final Set<String> OF_COMPACTION = Set.of(TOMBSTONES_MS, COMPACTION_LAG_MS, COMPACTION_DELAY_MS);
-
-    /** Kafka's other settings of topics, which are about how its brokers store and copy records. */
-    private static final Set<String> WITHOUT_EFFECT = Set.of(
-            "compression.gzip.level",
-            "compression.lz4.level",
-            "compression.type",
-            "compression.zstd.level",
-            "errors.deadletterqueue.group.enable",
-            "file.delete.delay.ms",
-            "flush.messages",
-            "flush.ms",
-            "follower.replication.throttled.replicas",
-            "index.interval.bytes",
-            "leader.replication.throttled.replicas",
-            "local.retention.bytes",
-            "local.retention.ms",
-            "max.decompressed.message.bytes",
-            "max.message.bytes",
-            "message.downconversion.enable",
-            "message.format.version",
-            "message.timestamp.after.max.ms",
-            "message.timestamp.before.max.ms",
-            "message.timestamp.difference.max.ms",
-            "message.timestamp.type",
-            "min.cleanable.dirty.ratio",
-            "min.insync.replicas",
-            "preallocate",
-            "remote.copy.lag.bytes",
-            "remote.copy.lag.ms",
-            "remote.log.copy.disable",
-            "remote.log.delete.on.disable",
-            "remote.storage.enable",
-            "segment.bytes",
-            "segment.index.bytes",
-            "segment.jitter.ms",
-            "segment.ms",
-            "unclean.leader.election.enable");
-
-    private static final String DELETE = "delete";
-    private static final String COMPACT = "compact";
-
-    /** What a topic has if nothing was said. */
-    static final Map<String, String> DEFAULTS = Map.of(
-            CLEANUP_POLICY,
-            DELETE,
-            RETENTION_MS,
-            "-1",
-            RETENTION_BYTES,
-            "-1",
-            TOMBSTONES_MS,
-            Long.toString(java.time.Duration.ofDays(7).toMillis()),
-            COMPACTION_LAG_MS,
-            Long.toString(java.time.Duration.ofMinutes(1).toMillis()),
-            COMPACTION_DELAY_MS,
-            Long.toString(Long.MAX_VALUE));
 
     private KafkaTopicSettings() {}
 
-    /** All settings of a topic, in a constant order. */
-    static Map<String, String> of(TopicConfig config) {
-        Map<String, String> settings = new LinkedHashMap<>();
-        boolean isLimited = config.hasRetainFor() || config.getRetainBytes() > 0;
-        settings.put(CLEANUP_POLICY, !config.hasCompaction() ? DELETE : isLimited ? COMPACT + "," + DELETE : COMPACT);
-        settings.put(RETENTION_MS, millis(config.hasRetainFor(), config.getRetainFor(), RETENTION_MS));
-        settings.put(
-                RETENTION_BYTES,
-                config.getRetainBytes() > 0 ? Long.toString(config.getRetainBytes()) : byDefault(RETENTION_BYTES));
-        Compaction compaction = config.getCompaction();
-        settings.put(
-                TOMBSTONES_MS, millis(compaction.hasKeepTombstones(), compaction.getKeepTombstones(), TOMBSTONES_MS));
-        settings.put(COMPACTION_LAG_MS, millis(compaction.hasAfter(), compaction.getAfter(), COMPACTION_LAG_MS));
-        settings.put(COMPACTION_DELAY_MS, millis(compaction.hasWithin(), compaction.getWithin(), COMPACTION_DELAY_MS));
+    /**
+     * All settings of a topic, in a constant order.
+     *
+     * @param messageBytesMax the limit that holds for the topic, which the nodes may keep below its setting
+     */
+    static Map<String, String> shown(TopicConfig config, int messageBytesMax) {
+        Map<String, String> all = new LinkedHashMap<>();
+        KafkaSetting.CURRENT.forEach((name, setting) -> all.put(name, setting.byDefault()));
+        all.put(IN_SYNC_REPLICAS, Integer.toString(config.getReplicas() / 2 + 1));
+        all.putAll(set(config));
+        all.put(MESSAGE_BYTES, Integer.toString(messageBytesMax));
+        return all;
+    }
+
+    /** The settings that were set for a topic. */
+    static Map<String, String> set(TopicConfig config) {
+        Map<String, String> settings = ofFields(config);
+        TopicConfig fields = withFields(config, settings);
+        // The policy is first, because it decides which of the others are suspended.
+        config.getKafkaSettingsMap().entrySet().stream()
+                .filter(text -> KafkaSetting.accepts(text.getKey(), text.getValue()))
+                .sorted((a, b) -> Boolean.compare(
+                        b.getKey().equals(CLEANUP_POLICY), a.getKey().equals(CLEANUP_POLICY)))
+                .forEach(text -> {
+                    Map<String, String> with = new HashMap<>(settings);
+                    with.put(text.getKey(), text.getValue());
+                    if (withFields(config, with).equals(fields)) {
+                        settings.put(text.getKey(), text.getValue());
+                    }
+                });
         return settings;
     }
 
-    private static String byDefault(String setting) {
-        return DEFAULTS.getOrDefault(setting, "");
-    }
-
-    private static String millis(boolean isSet, Duration duration, String setting) {
-        return isSet ? Long.toString(Durations.toMillis(duration)) : byDefault(setting);
-    }
-
     /**
-     * The configuration of a new topic. Settings without a counterpart, such as {@code segment.bytes}, have no effect.
-     *
-     * @throws Refusal if Kafka has no such setting, or it cannot have the value
-     */
-    static TopicConfig ofNewTopic(Map<String, @Nullable String> settings) {
-        Map<String, String> known = new LinkedHashMap<>(DEFAULTS);
-        settings.forEach((name, value) -> {
-            if (!DEFAULTS.containsKey(name) && !WITHOUT_EFFECT.contains(name)) {
-                throw Refusal.invalid("correct the name '" + name + "': topics have no such setting");
-            }
-            if (DEFAULTS.containsKey(name) && value != null) {
-                known.put(name, value);
-            }
-        });
-        return config(TopicConfig.getDefaultInstance(), known);
-    }
-
-    /**
-     * Changes settings of a topic.
+     * Changes settings of a topic. A new topic starts with the default configuration.
      *
      * @param changes new values by name; null for the default
-     * @throws Refusal if there is no such setting, or it cannot have the value
+     * @throws Refusal if Kafka has no such setting, or it cannot have the value
      */
     static TopicConfig changed(TopicConfig before, Map<String, @Nullable String> changes) {
-        Map<String, String> settings = of(before);
-        changes.forEach((name, value) -> {
-            String byDefault = DEFAULTS.get(name);
-            if (byDefault != null) {
-                settings.put(name, value == null ? byDefault : value);
-            } else if (value != null) {
-                throw Refusal.invalid("leave out '" + name + "': topics have no such setting here, or it is fixed");
+        Map<String, @Nullable String> all = new HashMap<>(changes);
+        if (changes.containsKey(DIFFERENCE_MS)) { // stands for both bounds
+            all.putIfAbsent(BEFORE_MS, changes.get(DIFFERENCE_MS));
+            all.putIfAbsent(AFTER_MS, changes.get(DIFFERENCE_MS));
+        }
+        Map<String, String> settings = set(before);
+        all.forEach((name, value) -> {
+            if (value == null) {
+                settings.remove(name);
+            } else {
+                settings.put(name, KafkaSetting.named(name).checked(value));
             }
         });
-        TopicConfig after = config(before, settings);
-        boolean isLimit = changes.get(RETENTION_MS) != null || changes.get(RETENTION_BYTES) != null;
-        if (isLimit && !changes.containsKey(CLEANUP_POLICY) && COMPACT.equals(settings.get(CLEANUP_POLICY))) {
-            throw Refusal.invalid("set " + CLEANUP_POLICY + "=compact,delete in the same request: the topic is only"
-                    + " compacted, and deletes no records by age or size");
-        }
-        for (String name : OF_COMPACTION) {
-            if (!after.hasCompaction() && changes.get(name) != null) {
-                throw Refusal.invalid("set " + CLEANUP_POLICY + "=compact first: '" + name
-                        + "' has no meaning for a topic that is not compacted");
-            }
-        }
-        return after;
+        TopicConfig after = withFields(before, settings);
+        settings.entrySet().removeAll(ofFields(after).entrySet());
+        return after.toBuilder()
+                .clearKafkaSettings()
+                .putAllKafkaSettings(settings)
+                .build();
     }
 
-    private static TopicConfig config(TopicConfig before, Map<String, String> settings) {
+    /** The part of a configuration that a cluster at feature level 1 stores. */
+    static TopicConfig atFirstLevel(TopicConfig config) {
+        return withoutRecordRules(config).clearKafkaSettings().build();
+    }
+
+    /** Whether a cluster at feature level 1 can obey a new value of a setting, which is one of these changes. */
+    static boolean worksAtFirstLevel(String name, Set<String> changes, TopicConfig after) {
+        if (OF_RETENTION.contains(name)) {
+            return changes.contains(CLEANUP_POLICY)
+                    || !COMPACT.equals(set(after).get(CLEANUP_POLICY));
+        }
+        return name.equals(CLEANUP_POLICY) || (OF_COMPACTION.contains(name) && after.hasCompaction());
+    }
+
+    // ---- from fields
+
+    private static Map<String, String> ofFields(TopicConfig config) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        if (config.hasCompaction()) {
+            boolean isLimited = config.hasRetainFor() || config.getRetainBytes() > 0;
+            settings.put(CLEANUP_POLICY, isLimited ? COMPACT + "," + DELETE : COMPACT);
+        }
+        put(settings, RETENTION_MS, config.hasRetainFor(), config.getRetainFor());
+        if (config.getRetainBytes() > 0) {
+            settings.put(RETENTION_BYTES, Long.toString(config.getRetainBytes()));
+        }
+        Compaction compaction = config.getCompaction();
+        put(settings, TOMBSTONES_MS, compaction.hasKeepTombstones(), compaction.getKeepTombstones());
+        put(settings, COMPACTION_LAG_MS, compaction.hasAfter(), compaction.getAfter());
+        put(settings, COMPACTION_DELAY_MS, compaction.hasWithin(), compaction.getWithin());
+        if (config.hasMaxMessageBytes()) {
+            settings.put(MESSAGE_BYTES, Integer.toString(config.getMaxMessageBytes()));
+        }
+        if (config.getStampAppendTime()) {
+            settings.put(TIMESTAMP_TYPE, APPEND_TIME);
+        }
+        put(settings, BEFORE_MS, config.hasTimestampBeforeMax(), config.getTimestampBeforeMax());
+        put(settings, AFTER_MS, config.hasTimestampAfterMax(), config.getTimestampAfterMax());
+        return settings;
+    }
+
+    private static void put(Map<String, String> settings, String name, boolean isSet, Duration duration) {
+        if (isSet) {
+            settings.put(name, Long.toString(Durations.toMillis(duration)));
+        }
+    }
+
+    // ---- to fields
+
+    /** A value beyond the range of its field becomes the nearest one that keeps Kafka's promise. */
+    private static TopicConfig withFields(TopicConfig before, Map<String, String> settings) {
         TopicConfig.Builder config =
-                before.toBuilder().clearCompaction().clearRetainFor().clearRetainBytes();
-        boolean compacts = false;
-        boolean deletes = false;
-        for (String policy : settings.getOrDefault(CLEANUP_POLICY, "").split(",", -1)) {
-            switch (policy.trim()) {
-                case COMPACT -> compacts = true;
-                case DELETE -> deletes = true;
-                case "" -> {} // no policy: the topic keeps everything
-                default ->
-                    throw Refusal.invalid(
-                            "use compact, delete or both as " + CLEANUP_POLICY + ", not '" + policy + "'");
-            }
+                withoutRecordRules(before).clearCompaction().clearRetainFor().clearRetainBytes();
+        List<String> policies = KafkaSetting.items(settings.getOrDefault(CLEANUP_POLICY, DELETE));
+        if (policies.contains(DELETE)) {
+            limit(settings, RETENTION_MS, MILLIS_MAX)
+                    .ifPresent(ms -> config.setRetainFor(Durations.fromMillis(Math.max(ms, 1000))));
+            limit(settings, RETENTION_BYTES, BYTES_MAX).ifPresent(bytes -> config.setRetainBytes(Math.max(bytes, 1)));
         }
-        long keepMs = number(settings, RETENTION_MS);
-        long keepBytes = number(settings, RETENTION_BYTES);
-        if (deletes && keepMs >= 0) {
-            config.setRetainFor(Durations.fromMillis(keepMs));
+        if (policies.contains(COMPACT)) {
+            config.setCompaction(compaction(settings));
         }
-        if (deletes && keepBytes >= 0) {
-            config.setRetainBytes(keepBytes);
-        }
-        if (compacts) {
-            Compaction.Builder compaction = Compaction.newBuilder();
-            if (isSet(settings, TOMBSTONES_MS)) {
-                compaction.setKeepTombstones(Durations.fromMillis(number(settings, TOMBSTONES_MS)));
-            }
-            if (isSet(settings, COMPACTION_LAG_MS)) {
-                compaction.setAfter(Durations.fromMillis(number(settings, COMPACTION_LAG_MS)));
-            }
-            if (isSet(settings, COMPACTION_DELAY_MS)) {
-                compaction.setWithin(Durations.fromMillis(number(settings, COMPACTION_DELAY_MS)));
-            }
-            config.setCompaction(compaction);
-        }
+        number(settings, MESSAGE_BYTES).ifPresent(bytes -> config.setMaxMessageBytes(bytes.intValue()));
+        config.setStampAppendTime(APPEND_TIME.equals(settings.get(TIMESTAMP_TYPE)));
+        limit(settings, BEFORE_MS, MILLIS_MAX).map(Durations::fromMillis).ifPresent(config::setTimestampBeforeMax);
+        limit(settings, AFTER_MS, MILLIS_MAX).map(Durations::fromMillis).ifPresent(config::setTimestampAfterMax);
         return config.build();
     }
 
-    private static boolean isSet(Map<String, String> settings, String name) {
-        return !byDefault(name).equals(settings.get(name));
+    private static TopicConfig.Builder withoutRecordRules(TopicConfig config) {
+        return config.toBuilder()
+                .clearMaxMessageBytes()
+                .clearStampAppendTime()
+                .clearTimestampBeforeMax()
+                .clearTimestampAfterMax();
     }
 
-    private static long number(Map<String, String> settings, String name) {
-        String value = settings.getOrDefault(name, "");
-        try {
-            return Long.parseLong(value.trim());
-        } catch (NumberFormatException e) {
-            throw Refusal.invalid("use a number as " + name + ", not '" + value + "'");
-        }
+    private static Compaction compaction(Map<String, String> settings) {
+        Compaction.Builder compaction = Compaction.newBuilder();
+        number(settings, TOMBSTONES_MS)
+                .ifPresent(ms -> compaction.setKeepTombstones(Durations.fromMillis(Math.min(ms, MILLIS_MAX))));
+        number(settings, COMPACTION_LAG_MS)
+                .ifPresent(ms -> compaction.setAfter(Durations.fromMillis(Math.min(ms, MILLIS_MAX))));
+        limit(settings, COMPACTION_DELAY_MS, TopicSettings.YEAR_SECONDS * 1000)
+                .ifPresent(ms -> compaction.setWithin(Durations.fromMillis(Math.max(ms, 1000))));
+        return compaction.build();
+    }
+
+    /** Empty if the setting is no limit: not set, negative, or above the largest one. */
+    private static Optional<Long> limit(Map<String, String> settings, String name, long max) {
+        return number(settings, name).filter(limit -> limit >= 0 && limit <= max);
+    }
+
+    private static Optional<Long> number(Map<String, String> settings, String name) {
+        return Optional.ofNullable(settings.get(name)).map(Long::parseLong);
     }
 }

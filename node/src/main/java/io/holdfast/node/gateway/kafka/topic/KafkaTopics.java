@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.kafka.topic;
 
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.log.KafkaOffsetLookup;
@@ -15,6 +16,7 @@ import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.CreateTopicResponse;
 import io.holdfast.v1.DeleteTopicRequest;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -35,6 +37,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaA
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -46,6 +49,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, extends, empties and deletes topics. Any thread. */
 public final class KafkaTopics {
@@ -72,14 +76,24 @@ public final class KafkaTopics {
 
     private CompletableFuture<CreateTopicResponse> create(
             RequestContext context, String name, TopicConfig config, boolean validateOnly) {
-        return operations.call(
+        // A topic keeps its partitioner, so an outdated feature level must not choose it.
+        MetadataImage known = node.state().image();
+        CompletableFuture<MetadataImage> current = known.supports(2)
+                ? CompletableFuture.completedFuture(known)
+                : node.metadata().current(context.left());
+        return current.thenCompose(image -> operations.call(
                 context,
                 TopicServiceGrpc.getCreateTopicMethod(),
                 CreateTopicRequest.newBuilder()
                         .setName(name)
-                        .setConfig(config)
+                        .setConfig(
+                                image.supports(2)
+                                        ? config.toBuilder()
+                                                .setPartitioner(Partitioner.PARTITIONER_KAFKA)
+                                                .build()
+                                        : KafkaTopicSettings.atFirstLevel(config))
                         .setPlanOnly(validateOnly)
-                        .build());
+                        .build()));
     }
 
     public CompletableFuture<CreateTopicsResponseData> create(RequestContext context, CreateTopicsRequestData request) {
@@ -119,29 +133,42 @@ public final class KafkaTopics {
                     result.setErrorCode(KafkaErrors.INVALID_CONFIG).setErrorMessage(e.message()));
         }
         return create(context, topic.name(), config, validateOnly)
-                .handle((ok, failure) -> failure != null
-                        ? result.setErrorCode(creationError(failure, config))
-                                .setErrorMessage(KafkaErrors.message(failure))
-                        : result.setTopicId(ids.of(ok.getTopic().getTopicId()))
-                                .setNumPartitions(ok.getTopic().getConfig().getPartitions())
-                                .setReplicationFactor(
-                                        (short) ok.getTopic().getConfig().getReplicas()));
+                .thenApply(ok -> created(result, ok))
+                .exceptionally(failure -> result.setErrorCode(creationError(failure, config))
+                        .setErrorMessage(KafkaErrors.message(failure)));
+    }
+
+    private CreatableTopicResult created(CreatableTopicResult result, CreateTopicResponse response) {
+        TopicConfig config = response.getTopic().getConfig();
+        return result.setTopicId(ids.of(response.getTopic().getTopicId()))
+                .setNumPartitions(config.getPartitions())
+                .setReplicationFactor((short) config.getReplicas())
+                .setConfigs(KafkaConfigs.settings(config, node).stream()
+                        .map(one -> new CreatableTopicConfigs()
+                                .setName(one.name())
+                                .setValue(one.value())
+                                .setConfigSource(one.configSource()))
+                        .toList());
     }
 
     /** Kafka Connect retries after INVALID_REPLICATION_FACTOR, because more nodes may be about to start. */
     private short creationError(Throwable failure, TopicConfig config) {
         short error = KafkaErrors.of(failure);
+        if (error == KafkaErrors.INVALID_REQUEST
+                && config.getMaxMessageBytes() > node.config().limits().batchBytesMax()) {
+            return KafkaErrors.INVALID_CONFIG;
+        }
         boolean lacksNodes =
                 config.getReplicas() > TopicPlan.takers(node.state().image()).size();
         return error == KafkaErrors.INVALID_REQUEST && lacksNodes ? KafkaErrors.INVALID_REPLICATION_FACTOR : error;
     }
 
     private TopicConfig config(CreatableTopic topic) {
-        Map<String, String> settings = new LinkedHashMap<>();
+        Map<String, @Nullable String> settings = new LinkedHashMap<>();
         for (CreatableTopicConfig one : topic.configs()) {
             settings.put(one.name(), one.value());
         }
-        TopicConfig.Builder config = KafkaTopicSettings.ofNewTopic(settings).toBuilder();
+        TopicConfig.Builder config = KafkaTopicSettings.changed(TopicConfig.getDefaultInstance(), settings).toBuilder();
         if (!topic.assignments().isEmpty()) { // the cluster places replicas itself, so only their number counts
             CreatableReplicaAssignment first = topic.assignments().iterator().next();
             return config.setPartitions(topic.assignments().size())
@@ -224,10 +251,6 @@ public final class KafkaTopics {
                     .setErrorMessage("use a number above " + row.getAssignmentsCount()
                             + ", which is the current number of partitions"));
         }
-        if (validateOnly) {
-            return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.INVALID_REQUEST)
-                    .setErrorMessage("leave out validateOnly: the cluster can only add partitions, not test it"));
-        }
         return operations
                 .call(
                         context,
@@ -236,6 +259,7 @@ public final class KafkaTopics {
                                 .setName(topic.name())
                                 .setConfig(TopicConfig.newBuilder().setPartitions(topic.count()))
                                 .setUpdateMask(FieldMask.newBuilder().addPaths("partitions"))
+                                .setPlanOnly(validateOnly)
                                 .build())
                 .handle((ok, failure) -> failure == null
                         ? result.setErrorMessage(null)

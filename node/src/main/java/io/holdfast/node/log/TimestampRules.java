@@ -1,0 +1,73 @@
+package io.holdfast.node.log;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.record.InvalidBatchException;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.TopicConfig;
+import java.util.List;
+import java.util.Map;
+
+/** Applies the settings of a topic for the timestamps of new records: replaces them, or checks their bounds. Any thread. */
+public final class TimestampRules {
+    /** Key of the refused timestamp in the metadata of a refusal. */
+    public static final String REFUSED = "timestamp_ms";
+
+    /** Kafka's clients send this for a record without a timestamp. */
+    private static final long NONE = -1;
+
+    private TimestampRules() {}
+
+    /**
+     * Returns the batches to store.
+     *
+     * @param batches with valid records
+     * @throws Refusal if a timestamp is out of bounds
+     */
+    static List<RecordBatch> apply(TopicConfig topic, List<RecordBatch> batches, long nowMs) {
+        if (topic.getStampAppendTime()) {
+            return batches.stream().map(batch -> stamped(batch, nowMs)).toList();
+        }
+        if (topic.hasTimestampBeforeMax() || topic.hasTimestampAfterMax()) {
+            long firstMs = topic.hasTimestampBeforeMax()
+                    ? nowMs - Durations.toMillis(topic.getTimestampBeforeMax())
+                    : Long.MIN_VALUE;
+            long lastMs = topic.hasTimestampAfterMax()
+                    ? nowMs + Durations.toMillis(topic.getTimestampAfterMax())
+                    : Long.MAX_VALUE;
+            batches.forEach(batch ->
+                    batch.forEachStored(0, (delta, record) -> check(record.timestampMs(), firstMs, lastMs, nowMs)));
+        }
+        return batches;
+    }
+
+    private static RecordBatch stamped(RecordBatch batch, long nowMs) {
+        try {
+            RecordBatchBuilder stamped = new RecordBatchBuilder(batch.compression());
+            if (batch.producerId() != RecordBatch.NO_PRODUCER) {
+                stamped.producer(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
+            }
+            batch.forEach(
+                    RecordBatch.PLAIN_BYTES_MAX,
+                    (delta, record) ->
+                            stamped.add(new LogRecord(nowMs, record.key(), record.value(), record.headers())));
+            return new RecordBatch(stamped.build());
+        } catch (InvalidBatchException e) {
+            throw new IllegalStateException("the batch was checked before", e);
+        }
+    }
+
+    private static void check(long timestampMs, long firstMs, long lastMs, long nowMs) {
+        if (timestampMs != NONE && (timestampMs < firstMs || timestampMs > lastMs)) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                    "correct the timestamp, or raise the topic's "
+                            + (timestampMs < firstMs ? "timestamp_before_max" : "timestamp_after_max")
+                            + ": a record has " + timestampMs + " ms since 1970, the leader's clock has " + nowMs,
+                    Map.of(REFUSED, Long.toString(timestampMs)));
+        }
+    }
+}
