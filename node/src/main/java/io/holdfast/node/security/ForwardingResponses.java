@@ -41,6 +41,11 @@ abstract class ForwardingResponses<R> extends ServerCallStreamObserver<R> {
     }
 
     @Override
+    public void setOnReadyThreshold(int bytes) {
+        client.setOnReadyThreshold(bytes);
+    }
+
+    @Override
     public void setOnReadyHandler(Runnable handler) {
         client.setOnReadyHandler(handler);
     }

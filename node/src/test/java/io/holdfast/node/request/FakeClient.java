@@ -19,6 +19,8 @@ public final class FakeClient<R> extends ServerCallStreamObserver<R> {
     /** Number of requests that the operation has asked for. */
     public int requested;
 
+    public int readyBytes;
+
     private volatile Throwable failure;
 
     public Refusal refusal() {
@@ -49,6 +51,11 @@ public final class FakeClient<R> extends ServerCallStreamObserver<R> {
     @Override
     public boolean isCancelled() {
         return cancelled;
+    }
+
+    @Override
+    public void setOnReadyThreshold(int bytes) {
+        readyBytes = bytes;
     }
 
     @Override

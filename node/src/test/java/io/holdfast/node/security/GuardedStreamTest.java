@@ -78,6 +78,14 @@ class GuardedStreamTest {
         assertThat(operated).isEmpty();
     }
 
+    /** gRPC has a default for the method, which does nothing. */
+    @Test
+    void shouldPassOnHowMuchTheOperationWantsBuffered() {
+        stream(false).setOnReadyThreshold(512 << 10);
+
+        assertThat(client.readyBytes).isEqualTo(512 << 10);
+    }
+
     @Test
     void shouldSayThatAReaderHasWrittenNothing() {
         GuardedStream<String, String> stream = stream(false);
