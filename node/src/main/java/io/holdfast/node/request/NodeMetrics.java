@@ -1,6 +1,7 @@
 package io.holdfast.node.request;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
@@ -27,13 +28,20 @@ public final class NodeMetrics {
         appendRecords = registry.meter("holdfast.append.records");
         appendBytes = registry.meter("holdfast.append.bytes");
         readBytes = registry.meter("holdfast.read.bytes");
-        readStreams = registry.counter("holdfast.read.streams");
-        publishStreams = registry.counter("holdfast.publish.streams");
+        readStreams = gauge("holdfast.read.streams");
+        publishStreams = gauge("holdfast.publish.streams");
         forwarded = registry.counter("holdfast.forwarded.calls");
         for (ErrorReason reason : ErrorReason.values()) {
             String name = reason.name().toLowerCase(Locale.ROOT).replace("error_reason_", "");
             refusals.put(reason, registry.counter("holdfast.refusals." + name));
         }
+    }
+
+    /** A number that also goes down. Prometheus would take each decrease of a counter for a restart. */
+    private Counter gauge(String name) {
+        Counter value = new Counter();
+        registry.register(name, (Gauge<Long>) value::getCount);
+        return value;
     }
 
     public MetricRegistry registry() {
