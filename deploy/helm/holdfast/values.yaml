@@ -7,7 +7,8 @@ image:
 # Number of nodes. Before you lower it, remove the last nodes from the cluster: holdfast node remove N.
 replicas: 3
 
-# Number of nodes that form the new cluster. Do not change it later. Further nodes join by themselves.
+# Number of nodes that form the new cluster. Further nodes join by themselves. If a cluster has grown from one
+# node, raise it to 3: the first pod then never forms a second cluster after it has lost its volume.
 initialNodes: 3
 
 storage:
@@ -26,7 +27,11 @@ resources:
     memory: 2Gi
 
 # Settings of holdfast.yaml, with the names of their environment variables, such as HOLDFAST_RAFT_ELECTION_TIMEOUT_MIN for
-# raft.election-timeout-min.
+# raft.election-timeout-min. $(POD_NAME) in a value is the name of the pod. For clients outside of Kubernetes, expose each pod under
+# a name of its own, and advertise that name:
+#   HOLDFAST_ADVERTISE_API: $(POD_NAME).log.example.com:7400
+#   HOLDFAST_ADVERTISE_KAFKA: $(POD_NAME).log.example.com:9092
+#   HOLDFAST_LISTEN_KAFKA_PORT: 9092
 settings: {}
 
 certificates:

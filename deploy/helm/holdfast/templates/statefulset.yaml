@@ -17,7 +17,7 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7402"
     spec:
-      # Variables that start with HOLDFAST_ are settings. The variables that Kubernetes adds for services are not.
+      # The node needs none of the variables that Kubernetes adds for services.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       securityContext:

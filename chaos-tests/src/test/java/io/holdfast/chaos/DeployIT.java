@@ -59,6 +59,21 @@ class DeployIT {
         }
     }
 
+    @Test
+    void composeForTheHostAdvertisesThePortsThatItMaps() throws Exception {
+        for (JsonNode service : new YAMLMapper().readTree(DEPLOY.resolve("compose.host.yaml").toFile()).get("services")) {
+            Map<String, String> environment = new HashMap<>();
+            service.get("environment").properties().forEach(one -> environment.put(one.getKey(), one.getValue().asText()));
+            NodeConfig config = ConfigSource.load(null, environment, List.of());
+
+            assertThat(service.get("ports"))
+                    .extracting(JsonNode::asText)
+                    .containsExactly(
+                            config.advertised().api() + ":" + config.apiPort(),
+                            config.advertised().kafka() + ":" + config.kafkaPort());
+        }
+    }
+
     /** Adds the settings that all nodes have. This reader does not resolve anchors. */
     private static void cluster(Map<String, String> environment) throws Exception {
         new YAMLMapper()

@@ -10,6 +10,9 @@ import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.FreePorts;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.v1.GetRoutesRequest;
+import io.holdfast.v1.GetRoutesResponse;
+import io.holdfast.v1.RouteServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +41,7 @@ class NodeStartTest {
                         "listen.raft-port=" + ports.get(1),
                         "listen.node-port=" + ports.get(2),
                         "listen.http-port=0",
+"advertise.api=log.invalid:17400",
                         "cluster.initial-nodes=1@127.0.0.1:" + ports.get(2),
                         "shutdown.timeout=0s"));
     }
@@ -55,6 +59,17 @@ class NodeStartTest {
             assertThatThrownBy(() -> start().close())
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("state tables that belong to it are missing");
+        }
+    }
+
+    @Test
+    void shouldGiveClientsItsAdvertisedAddress() throws Exception {
+        try (Node node = start();
+                NodeChannels channels = new NodeChannels(null, () -> "")) {
+            GetRoutesResponse routes = RouteServiceGrpc.newBlockingStub(channels.to(node.address()))
+                    .getRoutes(GetRoutesRequest.getDefaultInstance());
+
+            assertThat(routes.getNodes(0).getAddress()).isEqualTo("log.invalid:17400");
         }
     }
 

@@ -1,43 +1,72 @@
 package io.holdfast.testing;
 
+import io.holdfast.node.config.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
  * A node in a container, for Testcontainers: {@code new HoldfastContainer("holdfast/node:local")}. {@code deploy/build-image.sh} builds the image.
- * Clients connect to {@link #address}.
+ * Clients connect to {@link #address}, {@link #kafkaAddress} or {@link #httpUrl}.
  */
 public final class HoldfastContainer extends GenericContainer<HoldfastContainer> {
+    private static final String LOCAL = "localhost";
     private static final int HTTP_PORT = 7402;
     private static final Duration START = Duration.ofMinutes(2);
 
     private final int port;
+    private final int kafkaPort;
+    private String host = LOCAL;
 
     /** @param image of a node */
     public HoldfastContainer(String image) {
         super(DockerImageName.parse(image));
-        // Nodes tell clients their address: the port must be the same inside and outside.
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
+        // The node tells clients its ports, so they are chosen before it starts.
+        try {
+            List<Integer> free = FreePorts.find(2);
+            port = free.get(0);
+            kafkaPort = free.get(1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         addFixedExposedPort(port, port);
+        addFixedExposedPort(kafkaPort, kafkaPort);
         addExposedPort(HTTP_PORT);
         withEnv("HOLDFAST_SECURITY", "insecure");
         withEnv("HOLDFAST_LISTEN_API_PORT", Integer.toString(port));
-        withEnv("HOLDFAST_NODE_HOST", "localhost");
+        withEnv("HOLDFAST_LISTEN_KAFKA_PORT", Integer.toString(kafkaPort));
+        withEnv("HOLDFAST_NODE_HOST", LOCAL);
         withEnv("HOLDFAST_CLUSTER_INITIAL_NODES", "1@localhost:7403");
+        withEnv("HOLDFAST_JAVA_OPTS", "-Dholdfast.new-cluster=true"); // older images refuse cluster.form-after
         waitingFor(Wait.forHttp("/health/ready").forPort(HTTP_PORT).withStartupTimeout(START));
     }
 
-    /** host:port for clients on this machine. */
+    /** Docker's ports are on another host if its engine is remote, or if the tests run in a container themselves. */
+    @Override
+    protected void configure() {
+        host = getHost();
+        if (!host.equals(LOCAL) && !host.equals("127.0.0.1")) {
+            withEnv("HOLDFAST_ADVERTISE_API", host);
+            withEnv("HOLDFAST_ADVERTISE_KAFKA", host);
+        }
+    }
+
+    /** host:port for Holdfast's clients and for gRPC. */
     public String address() {
-        return "localhost:" + port;
+        return host + ":" + port;
+    }
+
+    /** host:port for Kafka's clients: their {@code bootstrap.servers}. */
+    public String kafkaAddress() {
+        return host + ":" + kafkaPort;
+    }
+
+    /** The URL of the HTTP API and of the console, without a path. The container must run. */
+    public String httpUrl() {
+        return "http://" + host + ":" + getMappedPort(HTTP_PORT);
     }
 }
