@@ -4,6 +4,7 @@ import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
+import io.holdfast.storage.log.MemoryFolders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ import java.util.concurrent.CompletionException;
  * or measured apart from the test.
  */
 public final class EmbeddedCluster extends RunningCluster {
+    /** With this much free memory, the nodes keep their data there. Tests of the API would wait for the disk for nothing. */
+    private static final long MEMORY_BYTES_MIN = 3L << 30;
+
     private final List<Node> nodes = new ArrayList<>();
     private final LocalCluster layout;
     private final List<String> settings;
@@ -45,7 +49,8 @@ public final class EmbeddedCluster extends RunningCluster {
             throws IOException {
         List<String> yaml = new ArrayList<>(extraYaml);
         yaml.addAll(List.of("shutdown:", "  timeout: 0s")); // all nodes stop at once, so no other node can take over
-        LocalCluster layout = LocalCluster.createOnFreePorts(MemoryFolders.create(), nodes, yaml);
+        LocalCluster layout =
+                LocalCluster.createOnFreePorts(MemoryFolders.create("holdfast-test-", MEMORY_BYTES_MIN), nodes, yaml);
         if (secured) {
             layout.secure(false);
         }

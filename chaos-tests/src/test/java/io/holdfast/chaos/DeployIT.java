@@ -61,9 +61,13 @@ class DeployIT {
 
     @Test
     void composeForTheHostAdvertisesThePortsThatItMaps() throws Exception {
-        for (JsonNode service : new YAMLMapper().readTree(DEPLOY.resolve("compose.host.yaml").toFile()).get("services")) {
+        for (JsonNode service : new YAMLMapper()
+                .readTree(DEPLOY.resolve("compose.host.yaml").toFile())
+                .get("services")) {
             Map<String, String> environment = new HashMap<>();
-            service.get("environment").properties().forEach(one -> environment.put(one.getKey(), one.getValue().asText()));
+            service.get("environment")
+                    .properties()
+                    .forEach(one -> environment.put(one.getKey(), one.getValue().asText()));
             NodeConfig config = ConfigSource.load(null, environment, List.of());
 
             assertThat(service.get("ports"))

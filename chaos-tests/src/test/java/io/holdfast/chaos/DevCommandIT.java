@@ -1,12 +1,20 @@
 package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.holdfast.chaos.DocumentedShell.Job;
+import io.holdfast.chaos.environment.Sandbox;
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
+import io.holdfast.record.Compression;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -42,6 +50,35 @@ class DevCommandIT {
             dev.process().destroy();
             dev.process().waitFor();
             assertThat(data).doesNotExist();
+        }
+    }
+
+    @Test
+    void shouldTakeCompressedRecordsWithDockersSharedMemoryAndANoexecTemporaryFolder(@TempDir Path folder)
+            throws Exception {
+        assumeThat(Sandbox.command()).as("needs mount namespaces").isNotEmpty();
+        int port = FreePort.findForNodes(1);
+        String temporary = Files.createDirectory(folder.resolve("hardened")).toString();
+        try (DocumentedShell shell = new DocumentedShell(folder)) {
+            Job dev = shell.start("exec unshare -rm sh -c 'mount -t tmpfs -o noexec,size=64m shm /dev/shm"
+                    + " && mount -t tmpfs -o noexec tmp " + temporary
+                    + " && JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=" + temporary + " exec ./holdfast dev --port " + port
+                    + "'");
+            RunningCluster.await("the node to serve", RunningCluster.PATIENCE, () -> {
+                dev.checkRuns();
+                return dev.printed().contains("data is in " + temporary);
+            });
+
+            try (HoldfastClient client = HoldfastClient.connect("127.0.0.1:" + port)) {
+                client.topics().create("notes", 1, 1);
+                for (Compression format : Compression.values()) {
+                    try (Producer producer = client.newProducer(
+                            ProducerSettings.builder().compression(format).build())) {
+                        assertThat(producer.send(ProducerRecord.of("notes", null, new byte[10_000])))
+                                .succeedsWithin(RunningCluster.PATIENCE);
+                    }
+                }
+            }
         }
     }
 }

@@ -3,10 +3,10 @@ package io.holdfast.cli;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
+import io.holdfast.storage.log.MemoryFolders;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +24,13 @@ import picocli.CommandLine.Option;
         description = {
             "Runs one node for development. It is ready in seconds.",
             "",
-            "The node keeps its data in memory, or in a temporary folder if the system has no file system in memory."
+            "The node keeps its data in /dev/shm if that has 1 GiB free and is not noexec, otherwise in a temporary folder."
                     + " It deletes the data when it stops, unless you choose a folder with --dir."
         })
 final class DevCommand implements Callable<Integer> {
+    /** The journal, the space that a node leaves free, and some records. */
+    private static final long MEMORY_BYTES_MIN = 1L << 30;
+
     @Option(
             names = "--port",
             defaultValue = "7400",
@@ -118,11 +121,7 @@ final class DevCommand implements Callable<Integer> {
         }
     }
 
-    /** A new temporary folder, in memory if the system has {@code /dev/shm}. */
     static Path temporary() throws IOException {
-        Path memory = Path.of("/dev/shm");
-        return Files.isDirectory(memory) && Files.isWritable(memory)
-                ? Files.createTempDirectory(memory, "holdfast-dev-")
-                : Files.createTempDirectory("holdfast-dev-");
+        return MemoryFolders.create("holdfast-dev-", MEMORY_BYTES_MIN);
     }
 }

@@ -44,9 +44,9 @@ class FoldersTest {
     }
 
     private static List<Path> temporary() throws IOException {
-        Path memory = Path.of("/dev/shm");
-        try (Stream<Path> files =
-                Files.list(Files.isDirectory(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir")))) {
+        Path neighbour = DevCommand.temporary();
+        Files.delete(neighbour);
+        try (Stream<Path> files = Files.list(neighbour.getParent())) {
             return files.filter(file -> file.getFileName().toString().startsWith("holdfast-dev-"))
                     .sorted()
                     .toList();

@@ -16,6 +16,7 @@ import io.holdfast.node.server.ApiServer;
 import io.holdfast.node.server.NodeOperations;
 import io.holdfast.node.tls.CertificateFiles;
 import io.holdfast.node.tls.NodeTls;
+import io.holdfast.record.NativeLibraries;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.state.StateTables;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -57,7 +58,10 @@ final class NodeFoundation {
         SecondCluster.checkNotFound(data);
         disk = new DiskSpace(data, config.diskFreeBytesMin());
         threads = steps.started("threads", new NodeThreads());
-        tables = steps.started("state tables", StateTables.open(data.resolve("state"), data.resolve("native")));
+        try (NativeFolder libraries = NativeFolder.of(data)) {
+            NativeLibraries.loadAll(libraries.path());
+            tables = steps.started("state tables", StateTables.open(data.resolve("state"), libraries.path()));
+        }
         identity = NodeIdentity.open(tables, configured(config, version));
         DataParts.checkHaveOwner(data, identity);
         greetings = new Greetings(identity);

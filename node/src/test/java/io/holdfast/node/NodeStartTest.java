@@ -41,7 +41,7 @@ class NodeStartTest {
                         "listen.raft-port=" + ports.get(1),
                         "listen.node-port=" + ports.get(2),
                         "listen.http-port=0",
-"advertise.api=log.invalid:17400",
+                        "advertise.api=log.invalid:17400",
                         "cluster.initial-nodes=1@127.0.0.1:" + ports.get(2),
                         "shutdown.timeout=0s"));
     }

@@ -43,6 +43,7 @@ public enum Compression {
     }
 
     private OutputStream compressor(OutputStream out) throws IOException {
+        NativeLibraries.require(this);
         return switch (this) {
             case NONE -> out;
             case GZIP -> new GZIPOutputStream(out);

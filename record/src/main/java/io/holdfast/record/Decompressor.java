@@ -54,6 +54,7 @@ final class Decompressor {
      * @throws InvalidBatchException if the bytes are not of this format
      */
     static int decompress(Compression format, ByteBuffer compressed, byte[] to) throws InvalidBatchException {
+        NativeLibraries.require(format);
         byte[] bytes = new byte[compressed.remaining()];
         compressed.duplicate().get(bytes);
         ByteBuffer from = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
