@@ -41,7 +41,16 @@ class KafkaGoClientsIT extends KafkaCluster {
         Path module = Files.copy(source.resolve("go.mod"), folder.resolve("go.mod"));
         String failure;
         try {
-            failure = run("go", "build", "-C", source.toString(), "-mod=mod", "-modfile=" + module, "-o", folder + "/", "./...");
+            failure = run(
+                    "go",
+                    "build",
+                    "-C",
+                    source.toString(),
+                    "-mod=mod",
+                    "-modfile=" + module,
+                    "-o",
+                    folder + "/",
+                    "./...");
         } catch (IOException e) {
             failure = e.getMessage();
         }
@@ -68,7 +77,8 @@ class KafkaGoClientsIT extends KafkaCluster {
     void shouldTakeABurstAndServeItToAGroup(String program) throws Exception {
         client.topics().create(program, 24, 3);
 
-        String output = run(programs.resolve(program).toString(), cluster.kafkaAddresses().split(",")[0], program);
+        String output = run(
+                programs.resolve(program).toString(), cluster.kafkaAddresses().split(",")[0], program);
 
         assertThat(output).endsWith("passed\n");
         assertThat(client.topics().offsets(program, Position.latest())).allMatch(end -> end > 0);
