@@ -72,6 +72,7 @@ final class PipelinedAppender extends LogAppenderBase {
     private boolean pausing;
     private final NewMembersFirst newMembersFirst = new NewMembersFirst();
     private final MissingEntries missing = new MissingEntries(this);
+    private final AppendRequests requests = new AppendRequests(this);
     private boolean awaitingLink;
     private boolean installing;
 
@@ -259,7 +260,7 @@ final class PipelinedAppender extends LogAppenderBase {
                 resetHeartbeatTrigger();
             }
             long call = callIds.getAndIncrement();
-            AppendEntriesRequestProto request = newAppendEntriesRequest(call, heartbeat);
+            AppendEntriesRequestProto request = requests.next(call, heartbeat);
             if (request == null) {
                 return;
             }

@@ -1,0 +1,58 @@
+package io.holdfast.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.consensus.raft.EntryId;
+import io.holdfast.consensus.raft.Forgetful;
+import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.storage.log.PayloadGoneException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FailedReadTest {
+    private final AtomicBoolean failsOnce = new AtomicBoolean(true);
+
+    @Test
+    void shouldSendEntriesAfterOneCouldNotBeRead(@TempDir Path folder) throws Exception {
+        try (RaftTrio trio = new RaftTrio(folder, Duration.ofMillis(1_500), 3)) {
+            for (int ordinal = 0; ordinal < 3; ordinal++) {
+                trio.hibernate(ordinal);
+                trio.replica(ordinal).open(trio.founders(), new WithPayloads());
+            }
+            trio.awaitLeader();
+            List<ReplicatedGroup> all = List.of(trio.replica(0), trio.replica(1), trio.replica(2));
+            RaftTrio.await(() -> all.stream().anyMatch(ReplicatedGroup::isAtPeace));
+            ReplicatedGroup leader = all.stream().filter(ReplicatedGroup::isReadyLeader).findFirst().orElseThrow();
+
+            long index = RaftTrio.get(leader.propose(new NewEntry(ByteBuffer.allocate(1), ByteBuffer.allocate(8)))).getLong();
+
+            RaftTrio.await(() -> all.stream().allMatch(replica -> replica.appliedIndex() >= index));
+            assertThat(failsOnce).isFalse();
+        }
+    }
+
+    private final class WithPayloads extends Forgetful {
+        WithPayloads() {
+            super(null);
+        }
+
+        @Override
+        public CompletableFuture<Void> write(EntryId id, ByteBuffer command, ByteBuffer payload) {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> read(EntryId id, ByteBuffer command) {
+            return failsOnce.getAndSet(false)
+                    ? CompletableFuture.failedFuture(new PayloadGoneException("its segment is being replaced"))
+                    : CompletableFuture.completedFuture(ByteBuffer.allocate(8));
+        }
+    }
+}
