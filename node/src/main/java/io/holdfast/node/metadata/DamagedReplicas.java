@@ -42,14 +42,10 @@ public final class DamagedReplicas {
         return here.containsKey(group) && hasStopped.test(group);
     }
 
-    /** Records all groups of which another node has a damaged replica. */
-    public void reported(int node, Set<GroupId> groups) {
+    /** Records all groups of which another node has a damaged replica, and those of them whose replica has stopped. */
+    public void reported(int node, Set<GroupId> groups, Set<GroupId> stopped) {
+        stoppedElsewhere.put(node, stopped);
         elsewhere.put(node, groups);
-    }
-
-    /** Records those of them whose replica has stopped. */
-    public void reportedStopped(int node, Set<GroupId> groups) {
-        stoppedElsewhere.put(node, groups);
     }
 
     /** Whether no node has a damaged replica, as far as is known. */

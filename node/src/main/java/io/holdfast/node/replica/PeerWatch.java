@@ -105,7 +105,7 @@ public final class PeerWatch implements Closeable {
                 if (watched.containsKey(node)) {
                     state.setDown(node, !answers);
                     if (answers) {
-                        state.damaged().reported(node, groups(answer.getDamagedGroupIdsList()));
+                        state.damaged().reported(node, groups(answer.getDamagedGroupIdsList()), groups(answer.getStoppedGroupIdsList()));
                     }
                 }
             });
@@ -136,7 +136,7 @@ public final class PeerWatch implements Closeable {
             boolean gone = !state.image().nodes().containsKey(node);
             if (gone) {
                 state.setDown(node, false);
-                state.damaged().reported(node, Set.of());
+                state.damaged().reported(node, Set.of(), Set.of());
             }
             return gone;
         });

@@ -112,7 +112,13 @@ public final class NodeOperations {
             response.setMetadataVersion(known.image().version());
             known.damaged().here().keySet().stream()
                     .limit(DAMAGED_MAX)
-                    .forEach(group -> response.addDamagedGroupIds(ByteString.copyFrom(group.bytes())));
+                    .forEach(group -> {
+                        ByteString id = ByteString.copyFrom(group.bytes());
+                        response.addDamagedGroupIds(id);
+                        if (known.damaged().isStoppedHere(group)) {
+                            response.addStoppedGroupIds(id);
+                        }
+                    });
             response.setRemoved(known.image().clusterNodes().isRemoved(request.getNode()));
         }
         if (cluster != null && replica != null) {
