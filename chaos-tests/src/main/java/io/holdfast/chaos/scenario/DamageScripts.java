@@ -16,16 +16,13 @@ final class DamageScripts {
         List<Damage.Kind> kinds = new ArrayList<>(List.of(Damage.Kind.values()));
         Collections.shuffle(kinds, run.random());
         int next = 0;
-        for (int round = 0; run.goesOn() || round < 2; round++) {
+        while (run.goesOn()) {
             run.calm(2, 4);
-            if (round % 2 == 1) {
-                // The node may refuse to start after these, and lose all its data, so they do not come in each round.
-                for (int i = 0; i < 3; i++) {
-                    damage(run, victim, anyDamage(run), kinds.get(next++ % kinds.size()));
-                    run.awaitProgress(Scenarios.PROGRESS);
-                }
-            }
-            damage(run, victim, Damage.FLIP_BITS, Damage.Kind.SEGMENTS, Damage.Kind.INDEXES);
+            damage(run, victim, anyDamage(run), kinds.get(next++ % kinds.size()), kinds.get(next++ % kinds.size()));
+            run.awaitProgress(Scenarios.PROGRESS);
+            // The node may have returned without data. A start does not notice this damage, so it is there during the
+            // moves.
+            damage(run, victim, Damage.FLIP_BITS, Damage.Kind.SEGMENTS, Damage.Kind.SEGMENTS, Damage.Kind.INDEXES);
             List<Integer> intact = run.others(victim);
             int leaves = intact.get(run.random().nextInt(intact.size()));
             run.addNode();

@@ -29,9 +29,13 @@ class FailedReadTest {
             trio.awaitLeader();
             List<ReplicatedGroup> all = List.of(trio.replica(0), trio.replica(1), trio.replica(2));
             RaftTrio.await(() -> all.stream().anyMatch(ReplicatedGroup::isAtPeace));
-            ReplicatedGroup leader = all.stream().filter(ReplicatedGroup::isReadyLeader).findFirst().orElseThrow();
+            ReplicatedGroup leader = all.stream()
+                    .filter(ReplicatedGroup::isReadyLeader)
+                    .findFirst()
+                    .orElseThrow();
 
-            long index = RaftTrio.get(leader.propose(new NewEntry(ByteBuffer.allocate(1), ByteBuffer.allocate(8)))).getLong();
+            long index = RaftTrio.get(leader.propose(new NewEntry(ByteBuffer.allocate(1), ByteBuffer.allocate(8))))
+                    .getLong();
 
             RaftTrio.await(() -> all.stream().allMatch(replica -> replica.appliedIndex() >= index));
             assertThat(failsOnce).isFalse();

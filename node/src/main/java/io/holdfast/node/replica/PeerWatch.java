@@ -105,7 +105,11 @@ public final class PeerWatch implements Closeable {
                 if (watched.containsKey(node)) {
                     state.setDown(node, !answers);
                     if (answers) {
-                        state.damaged().reported(node, groups(answer.getDamagedGroupIdsList()), groups(answer.getStoppedGroupIdsList()));
+                        state.damaged()
+                                .reported(
+                                        node,
+                                        groups(answer.getDamagedGroupIdsList()),
+                                        groups(answer.getStoppedGroupIdsList()));
                     }
                 }
             });

@@ -110,15 +110,13 @@ public final class NodeOperations {
         ClusterState known = state;
         if (known != null) {
             response.setMetadataVersion(known.image().version());
-            known.damaged().here().keySet().stream()
-                    .limit(DAMAGED_MAX)
-                    .forEach(group -> {
-                        ByteString id = ByteString.copyFrom(group.bytes());
-                        response.addDamagedGroupIds(id);
-                        if (known.damaged().isStoppedHere(group)) {
-                            response.addStoppedGroupIds(id);
-                        }
-                    });
+            known.damaged().here().keySet().stream().limit(DAMAGED_MAX).forEach(group -> {
+                ByteString id = ByteString.copyFrom(group.bytes());
+                response.addDamagedGroupIds(id);
+                if (known.damaged().isStoppedHere(group)) {
+                    response.addStoppedGroupIds(id);
+                }
+            });
             response.setRemoved(known.image().clusterNodes().isRemoved(request.getNode()));
         }
         if (cluster != null && replica != null) {
