@@ -111,7 +111,7 @@ final class KafkaCalls {
         this.metadata = new KafkaMetadata(node, topics, permissions);
         this.replicas = new KafkaReplicas(node, operations);
         this.configs = new KafkaConfigs(node, operations);
-        this.acls = new KafkaAcls(operations);
+        this.acls = new KafkaAcls(node, operations);
         this.passwords = new KafkaPasswords(node, operations);
         this.quotas = new KafkaQuotas(node, operations);
         this.fetches = new KafkaFetch(node, operations);

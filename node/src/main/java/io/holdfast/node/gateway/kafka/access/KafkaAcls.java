@@ -1,5 +1,12 @@
 package io.holdfast.node.gateway.kafka.access;
 
+import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.Need;
+import java.util.stream.Stream;
+import java.util.HashSet;
+import java.util.Set;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions.Acl;
@@ -42,9 +49,11 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Shows, grants and revokes permissions as Kafka's ACLs. Any thread. */
 public final class KafkaAcls {
+    private final ClusterState state;
     private final GatewayOperations operations;
 
-    public KafkaAcls(GatewayOperations operations) {
+    public KafkaAcls(NodeContext node, GatewayOperations operations) {
+        this.state = node.state();
         this.operations = operations;
     }
 
@@ -120,8 +129,7 @@ public final class KafkaAcls {
                         .setErrorMessage(KafkaErrors.message(failure));
             }
             Map<ResourcePattern, DescribeAclsResource> resources = new LinkedHashMap<>();
-            for (Permission one : found) {
-                Acl acl = KafkaPermissions.acl(one);
+            for (Acl acl : found.stream().flatMap(one -> shown(one, request.operation())).toList()) {
                 resources
                         .computeIfAbsent(
                                 binding(acl).pattern(),
@@ -140,32 +148,33 @@ public final class KafkaAcls {
         });
     }
 
+    /** The ACLs of a permission; only the one with the operation that was asked for, if it has one. */
+    private static Stream<Acl> shown(Permission permission, byte operation) {
+        List<Acl> all = KafkaPermissions.acls(permission);
+        boolean hasAsked = all.stream().anyMatch(acl -> acl.operation() == operation);
+        return all.stream().filter(acl -> !hasAsked || acl.operation() == operation);
+    }
+
     public CompletableFuture<CreateAclsResponseData> create(RequestContext context, CreateAclsRequestData request) {
-        return GrpcFutures.all(request.creations().stream()
-                        .map(one -> create(context, one))
-                        .toList())
+        List<Acl> acls = request.creations().stream().map(KafkaAcls::acl).toList();
+        Set<Acl> together = new HashSet<>(acls);
+        return GrpcFutures.all(acls.stream().map(one -> create(context, one, together)).toList())
                 .thenApply(all -> new CreateAclsResponseData().setResults(new ArrayList<>(all)));
     }
 
-    private CompletableFuture<AclCreationResult> create(RequestContext context, AclCreation one) {
-        CompletableFuture<?> granted;
-        try {
-            granted = operations.call(
-                    context,
-                    SecurityServiceGrpc.getGrantPermissionsMethod(),
-                    GrantPermissionsRequest.newBuilder()
-                            .addAllPermissions(KafkaPermissions.permissions(new Acl(
-                                    one.resourceType(),
-                                    one.resourceName(),
-                                    one.resourcePatternType(),
-                                    one.principal(),
-                                    one.host(),
-                                    one.operation(),
-                                    one.permissionType())))
-                            .build());
-        } catch (Refusal e) {
-            granted = CompletableFuture.failedFuture(e);
-        }
+    private static Acl acl(AclCreation one) {
+        return new Acl(one.resourceType(), one.resourceName(), one.resourcePatternType(), one.principal(), one.host(), one.operation(), one.permissionType());
+    }
+
+    private boolean isHeld(Permission wanted) {
+        Need need = new Need(wanted.getAction(), wanted.getResourceType(), wanted.getResource());
+        return state.image().users().permissionsOf(wanted.getGrantee()).stream().anyMatch(held -> AccessControl.allows(held, need));
+    }
+
+    private CompletableFuture<AclCreationResult> create(RequestContext context, Acl acl, Set<Acl> together) {
+        CompletableFuture<?> granted = operations.checked(context, SecurityServiceGrpc.getGrantPermissionsMethod(), GrantPermissionsRequest.getDefaultInstance(),
+                checked -> operations.call(checked, SecurityServiceGrpc.getGrantPermissionsMethod(),
+                    GrantPermissionsRequest.newBuilder().addAllPermissions(KafkaPermissions.permissions(acl, together, this::isHeld)).build()));
         return granted.handle((ok, failure) -> failure == null
                 ? new AclCreationResult()
                 : new AclCreationResult()
@@ -181,22 +190,20 @@ public final class KafkaAcls {
     }
 
     private CompletableFuture<DeleteAclsFilterResult> delete(RequestContext context, AclBindingFilter filter) {
-        return matching(context, filter)
-                .thenCompose(found -> operations
-                        .call(
-                                context,
+        return operations.checked(context, SecurityServiceGrpc.getRevokePermissionsMethod(), RevokePermissionsRequest.getDefaultInstance(), checked -> matching(checked, filter)
+.thenCompose(found -> operations.call(checked,
                                 SecurityServiceGrpc.getRevokePermissionsMethod(),
                                 RevokePermissionsRequest.newBuilder()
                                         .addAllPermissions(found)
                                         .build())
-                        .thenApply(ok -> found))
+                        .thenApply(ok -> found)))
                 .handle((found, failure) -> failure != null
                         ? new DeleteAclsFilterResult()
                                 .setErrorCode(KafkaErrors.ofCluster(failure))
                                 .setErrorMessage(KafkaErrors.message(failure))
                         : new DeleteAclsFilterResult()
                                 .setMatchingAcls(found.stream()
-                                        .map(KafkaPermissions::acl)
+                                        .flatMap(one -> KafkaPermissions.acls(one).stream())
                                         .map(KafkaAcls::deleted)
                                         .toList()));
     }

@@ -1,5 +1,8 @@
 package io.holdfast.node.gateway.kafka.access;
 
+import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.Set;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.node.request.AccessControl;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates between permissions and Kafka's access control lists (ACLs). A permission is an ACL that allows one operation from any host. Roles have
  * the type {@code Role} there, beside Kafka's {@code User}. Any thread.
+ *
+ * <p>Where an action allows more than an operation does in Kafka, the ACL is accepted only together with those that allow the rest. One
+ * difference remains: each permission lets its holder describe the resource, with its settings.
  */
 public final class KafkaPermissions {
     static final String ANY_HOST = "*";
@@ -92,9 +98,21 @@ public final class KafkaPermissions {
             String principal,
             String host,
             byte operation,
-            byte permission) {}
+            byte permission) {
+        Acl with(AclOperation other) {
+            return new Acl(resourceType, resource, patternType, principal, host, other.code(), permission);
+        }
+    }
 
-    /** The ACL that stands for a permission. */
+    /** The ACLs that stand for a permission. Together, they would grant it again. */
+    static List<Acl> acls(Permission permission) {
+        Acl acl = acl(permission);
+        return permission.getResourceType() == ResourceType.RESOURCE_TYPE_TOPIC && permission.getAction() == Action.ACTION_ALTER
+                ? List.of(acl, acl.with(AclOperation.ALTER_CONFIGS))
+                : List.of(acl);
+    }
+
+    /** The ACL by which filters find a permission. */
     static Acl acl(Permission permission) {
         String resource = permission.getResource();
         boolean isPrefix = resource.length() > 1 && resource.endsWith("*");
@@ -111,12 +129,16 @@ public final class KafkaPermissions {
                 ALLOW);
     }
 
+    /** An action without a meaning for its resource only lets its holder describe it. */
     private static AclOperation operation(Permission permission) {
+        if (permission.getResourceType() == ResourceType.RESOURCE_TYPE_PRODUCER && permission.getAction() == Action.ACTION_PUBLISH) {
+            return AclOperation.WRITE;
+        }
         return OPERATIONS.getOrDefault(permission.getResourceType(), Map.of()).entrySet().stream()
                 .filter(one -> one.getValue() == permission.getAction())
                 .findFirst()
                 .map(Map.Entry::getKey)
-                .orElse(AclOperation.UNKNOWN);
+                .orElse(AclOperation.DESCRIBE);
     }
 
     private static byte kafkaType(ResourceType type) {
@@ -133,9 +155,11 @@ public final class KafkaPermissions {
     /**
      * The permissions that an ACL stands for: several for the operation {@code ALL}.
      *
-     * @throws Refusal if permissions cannot say what the ACL says
+     * @param together all ACLs of the request
+     * @param isHeld whether the grantee of a permission has it already
+     * @throws Refusal if permissions cannot say what the ACL says, or would allow more
      */
-    static List<Permission> permissions(Acl acl) {
+    static List<Permission> permissions(Acl acl, Set<Acl> together, Predicate<Permission> isHeld) {
         if (acl.permission != ALLOW) {
             throw Refusal.invalid(
                     "revoke permissions instead: a user may do only what is allowed, so nothing needs denying");
@@ -154,6 +178,12 @@ public final class KafkaPermissions {
             throw Refusal.invalid("leave out the operation " + operation + ": it needs no permission here");
         }
         boolean isPrefix = acl.patternType == PatternType.PREFIXED.code();
+        if (!isPrefix && acl.patternType != PatternType.LITERAL.code()) {
+            throw Refusal.invalid("use the pattern type LITERAL or PREFIXED: others are only for filters");
+        }
+        if (type == ResourceType.RESOURCE_TYPE_CLUSTER && !acl.resource.equals(CLUSTER_NAME)) {
+            throw Refusal.invalid("name the cluster " + CLUSTER_NAME + ", as in Kafka");
+        }
         boolean isAll = !isPrefix && acl.resource.equals("*");
         if (acl.resource.isEmpty()
                 || (acl.resource.endsWith("*") && !isAll)) { // a permission for it would cover others
@@ -164,12 +194,54 @@ public final class KafkaPermissions {
                 .setGrantee(grantee(acl.principal))
                 .setResourceType(type)
                 .setResource(type == ResourceType.RESOURCE_TYPE_CLUSTER ? "" : acl.resource + (isPrefix ? "*" : ""));
+        if (action != null) {
+            Predicate<AclOperation> isAllowed = other -> operations.containsKey(other)
+                    && (together.contains(acl.with(other)) || isHeld.test(permission.setAction(operations.get(other)).build()));
+            if (!together.contains(acl.with(AclOperation.ALL)) && !isHeld.test(permission.setAction(action).build())) {
+                checkNotWider(type, operation, isAllowed);
+            }
+        }
         List<Permission> all = new ArrayList<>();
         for (Action one :
                 action == null ? operations.values().stream().distinct().toList() : List.of(action)) {
             all.add(permission.setAction(one).build());
         }
         return all;
+    }
+
+    /** @param isAllowed whether the same principal gets, or has, another operation on the same resource */
+    private static void checkNotWider(ResourceType type, AclOperation operation, Predicate<AclOperation> isAllowed) {
+        if (operation == AclOperation.DESCRIBE_CONFIGS) {
+            if (Stream.of(AclOperation.DESCRIBE, AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE).noneMatch(isAllowed)) {
+                throw wider("DESCRIBE", operation, "shows more than settings");
+            }
+            return;
+        }
+        boolean alters = operation == AclOperation.ALTER || operation == AclOperation.ALTER_CONFIGS;
+        switch (type) {
+            case RESOURCE_TYPE_TOPIC -> {
+                if (alters && !(isAllowed.test(AclOperation.ALTER) && isAllowed.test(AclOperation.ALTER_CONFIGS))) {
+                    throw wider(operation == AclOperation.ALTER ? "ALTER_CONFIGS" : "ALTER", operation, "changes both settings and partitions");
+                }
+            }
+            case RESOURCE_TYPE_GROUP -> {
+                if (alters || operation == AclOperation.CREATE) {
+                    throw wider("ALL", operation, alters ? "moves and purges the group" : "creates the group");
+                }
+            }
+            default -> {
+                if (operation == AclOperation.ALTER_CONFIGS && !isAllowed.test(AclOperation.ALTER)) {
+                    throw wider("ALTER", operation, "changes users and permissions");
+                }
+                if (operation == AclOperation.CLUSTER_ACTION && !isAllowed.test(AclOperation.ALTER)) {
+                    throw wider("ALTER", operation, "removes nodes and raises the feature level");
+                }
+            }
+        }
+    }
+
+    private static Refusal wider(String missing, AclOperation asked, String effect) {
+        return Refusal.invalid("allow " + missing + " in the same request, or use 'holdfast permission grant': the permission for " + asked + " also " + effect + ", which " + asked + " alone does not allow in Kafka");
     }
 
     private static @Nullable ResourceType type(byte kafkaType) {
@@ -182,7 +254,7 @@ public final class KafkaPermissions {
     }
 
     private static String grantee(String principal) {
-        if (principal.startsWith(USER) && !principal.equals(USER + "*")) {
+        if (principal.startsWith(USER) && !principal.equals(USER + "*") && !principal.startsWith(USER + Users.ROLE)) {
             return principal.substring(USER.length());
         }
         if (principal.startsWith(ROLE)) {
