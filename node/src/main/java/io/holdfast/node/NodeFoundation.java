@@ -76,7 +76,7 @@ final class NodeFoundation {
                         "http",
                         new HttpServer(
                                 config,
-                                tls == null || tls.acceptsPlaintext() ? null : tls.forGateways(),
+                                tls == null ? null : tls.forGateways(),
                                 figures,
                                 registry,
                                 server.userConnections(),

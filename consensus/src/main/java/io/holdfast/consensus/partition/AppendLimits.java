@@ -1,9 +1,14 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.RateLimit;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The limits of a topic, applied to the appends of one partition at its leader. Any thread. */
 public final class AppendLimits {
@@ -48,8 +53,16 @@ public final class AppendLimits {
         }
     }
 
-    /** Reverses {@link #pay} for a batch that was refused. */
-    void giveBack(int bytes) {
-        rate.giveBack(bytes);
+    /** Reverses {@link #pay} once all parts of a batch are refused, now or later. Otherwise retries would use up the rate. */
+    public void giveBackIfRefused(int bytes, List<? extends CompletableFuture<?>> parts) {
+        AtomicInteger left = new AtomicInteger(parts.size());
+        parts.forEach(part -> part.whenComplete((ok, failure) -> {
+            if (failure != null
+                    && FutureFailures.of(failure) instanceof Refusal refusal
+                    && refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
+                    && left.decrementAndGet() == 0) {
+                rate.giveBack(bytes);
+            }
+        }));
     }
 }

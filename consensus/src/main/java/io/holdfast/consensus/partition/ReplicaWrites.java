@@ -91,8 +91,8 @@ public final class ReplicaWrites {
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<AppendResult> result = entries.append(parts);
-        if (bytes > 0 && result.isCompletedExceptionally()) {
-            limits.giveBack(bytes);
+        if (bytes > 0) {
+            limits.giveBackIfRefused(bytes, List.of(result));
         }
         if (isLeader && replica.group().isLeader()) {
             return result;

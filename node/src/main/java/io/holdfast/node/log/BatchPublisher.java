@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
+import io.holdfast.consensus.partition.AppendLimits;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Ids;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
@@ -200,8 +201,10 @@ final class BatchPublisher {
             @Nullable Ids ids) {
         // Charges all records at once; otherwise a retry would pay again for the stored ones and might never reach the
         // others.
+        AppendLimits limits;
         try {
-            appends.leader(group).writes().limits().pay(batch.sizeInBytes());
+            limits = appends.leader(group).writes().limits();
+            limits.pay(batch.sizeInBytes());
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -214,6 +217,7 @@ final class BatchPublisher {
             }
             parts.add(appends.append(group, List.of(batch(records.get(i), place)), place, terms));
         }
+        limits.giveBackIfRefused(batch.sizeInBytes(), parts);
         return together(group, parts);
     }
 

@@ -51,7 +51,7 @@ public final class AccessControl {
     public void check(RequestContext context, String call, List<Need> needs) {
         try {
             checkKnown(context.caller());
-            needs.forEach(need -> check(context.principal(), need));
+            needs.forEach(need -> require(context.principal(), need));
         } catch (Refusal refusal) {
             audit.record(context, call, needs, refusal.message());
             throw refusal;
@@ -79,8 +79,7 @@ public final class AccessControl {
         }
     }
 
-    /** @throws Refusal if the principal lacks the permission */
-    public void check(Principal principal, Need need) {
+    private void require(Principal principal, Need need) {
         if (isSystemTopic(need) && !principal.isNode()) {
             throw Refusal.invalid("choose another topic: '" + need.name() + "' is a system topic");
         }

@@ -70,7 +70,7 @@ class AccessControlTest {
         state.setLoading(true);
 
         for (Runnable check : List.<Runnable>of(
-                () -> access.check(ANNA, Need.topic(Action.ACTION_DESCRIBE, "orders")),
+                () -> access.check(from(ANNA), "Call", Need.topic(Action.ACTION_DESCRIBE, "orders")),
                 () -> access.checkKnown(Caller.proven(Principal.ofUser("newer"))))) {
             assertThatThrownBy(check::run)
                     .isInstanceOfSatisfying(

@@ -3,7 +3,6 @@ package io.holdfast.node.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.holdfast.node.metadata.ClusterState;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataCommands;
@@ -12,6 +11,7 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.PutUserCommand;
 import io.holdfast.internal.v1.UserRow;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.FakeClient;
@@ -51,12 +51,18 @@ class UserRatesTest {
     private final ClusterState state = new ClusterState("cluster", 1);
     private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos));
     private long now = 17;
-    private final UserRates rates = new UserRates(new UserThrottles(state), () -> now, (task, nanos) -> tasks.add(new Task(now + nanos, task)));
+    private final UserRates rates =
+            new UserRates(new UserThrottles(state), () -> now, (task, nanos) -> tasks.add(new Task(now + nanos, task)));
 
     @BeforeEach
     void limit() throws IOException {
-        UserRow.Builder anna = UserRow.newBuilder().setName("anna").setLimits(UserLimits.newBuilder().setPublishBytesPerSecond(RATE).setConsumeBytesPerSecond(RATE));
-        MetadataCommand create = MetadataCommand.newBuilder().setPutUser(PutUserCommand.newBuilder().setUser(anna)).build();
+        UserRow.Builder anna = UserRow.newBuilder()
+                .setName("anna")
+                .setLimits(
+                        UserLimits.newBuilder().setPublishBytesPerSecond(RATE).setConsumeBytesPerSecond(RATE));
+        MetadataCommand create = MetadataCommand.newBuilder()
+                .setPutUser(PutUserCommand.newBuilder().setUser(anna))
+                .build();
         state.publish(MetadataCommands.apply(MetadataImage.EMPTY, 1, 0, create, MetadataReply.newBuilder()));
     }
 
@@ -71,7 +77,13 @@ class UserRatesTest {
     }
 
     private RequestContext waiting(int seconds) {
-        return new RequestContext(Caller.proven(Principal.ofUser("anna")), "", now + Duration.ofSeconds(seconds).toNanos(), false, false, new CompletableFuture<>());
+        return new RequestContext(
+                Caller.proven(Principal.ofUser("anna")),
+                "",
+                now + Duration.ofSeconds(seconds).toNanos(),
+                false,
+                false,
+                new CompletableFuture<>());
     }
 
     private static ByteString bytes(int count) {
@@ -91,7 +103,9 @@ class UserRatesTest {
     }
 
     private CompletableFuture<PublishResponse> publish(int seconds, CompletableFuture<PublishResponse> result) {
-        PublishRequest request = PublishRequest.newBuilder().addRecords(Record.newBuilder().setValue(bytes(LARGE))).build();
+        PublishRequest request = PublishRequest.newBuilder()
+                .addRecords(Record.newBuilder().setValue(bytes(LARGE)))
+                .build();
         return rates.run(waiting(seconds), LogServiceGrpc.getPublishMethod(), request, () -> result);
     }
 
@@ -129,7 +143,10 @@ class UserRatesTest {
 
     @Test
     void shouldChargeNothingForWhatTheTopicRefuses() {
-        publish(2, CompletableFuture.failedFuture(Refusal.later(ErrorReason.ERROR_REASON_TOPIC_FULL, "full", Duration.ofSeconds(1))));
+        publish(
+                2,
+                CompletableFuture.failedFuture(
+                        Refusal.later(ErrorReason.ERROR_REASON_TOPIC_FULL, "full", Duration.ofSeconds(1))));
         assertThat(publish(2)).isCompleted();
     }
 
@@ -148,13 +165,18 @@ class UserRatesTest {
     @Test
     void shouldCountSmallReadsButNotEmptyOnes() {
         assertThat(Stream.generate(() -> read(0)).limit(10_000).toList()).allMatch(CompletableFuture::isDone);
-        assertThat(Stream.generate(() -> read(RATE / 10)).limit(100).filter(one -> one.isDone() && !one.isCompletedExceptionally()).count()).isBetween(9L, 11L);
+        assertThat(Stream.generate(() -> read(RATE / 10))
+                        .limit(100)
+                        .filter(one -> one.isDone() && !one.isCompletedExceptionally())
+                        .count())
+                .isBetween(9L, 11L);
     }
 
     @Test
     void shouldSendOneOfManyReadsThatBeganTogether() {
         CompletableFuture<ReadResponse> found = new CompletableFuture<>();
-        List<CompletableFuture<ReadResponse>> reads = Stream.generate(() -> read(found)).limit(10).toList();
+        List<CompletableFuture<ReadResponse>> reads =
+                Stream.generate(() -> read(found)).limit(10).toList();
 
         found.complete(records(LARGE));
 
@@ -179,7 +201,8 @@ class UserRatesTest {
     @Test
     void shouldNotLetANewStreamRead() {
         read(LARGE);
-        ThrottledStream<ReadStreamRequest, ReadStreamResponse> stream = rates.stream(waiting(2), LogServiceGrpc.getReadStreamMethod(), new FakeClient<>());
+        ThrottledStream<ReadStreamRequest, ReadStreamResponse> stream =
+                rates.stream(waiting(2), LogServiceGrpc.getReadStreamMethod(), new FakeClient<>());
         List<Boolean> wakes = new ArrayList<>();
         stream.setOnReadyHandler(() -> wakes.add(stream.isReady()));
 
@@ -195,7 +218,8 @@ class UserRatesTest {
         publish(2);
         FakeClient<PublishStreamResponse> client = new FakeClient<>();
         FakeClient<PublishStreamRequest> operation = new FakeClient<>();
-        ThrottledStream<PublishStreamRequest, PublishStreamResponse> stream = rates.stream(waiting(2), LogServiceGrpc.getPublishStreamMethod(), client);
+        ThrottledStream<PublishStreamRequest, PublishStreamResponse> stream =
+                rates.stream(waiting(2), LogServiceGrpc.getPublishStreamMethod(), client);
         stream.disableAutoRequest();
         stream.request(4);
         StreamObserver<PublishStreamRequest> requests = stream.counted(operation);

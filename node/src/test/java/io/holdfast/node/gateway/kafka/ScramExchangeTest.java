@@ -25,7 +25,10 @@ class ScramExchangeTest {
     @BeforeEach
     void begin() throws GeneralSecurityException, SaslException {
         formatter = new ScramFormatter(ScramMechanism.SCRAM_SHA_256);
-        exchange = ScramExchange.begin(ScramMechanism.SCRAM_SHA_256, "n,,n=anna,r=mine".getBytes(UTF_8), user -> formatter.generateCredential(PASSWORD, ITERATIONS));
+        exchange = ScramExchange.begin(
+                ScramMechanism.SCRAM_SHA_256,
+                "n,,n=anna,r=mine".getBytes(UTF_8),
+                user -> formatter.generateCredential(PASSWORD, ITERATIONS));
     }
 
     private byte[] finish(String nonce, String password) throws GeneralSecurityException, SaslException {
@@ -46,12 +49,14 @@ class ScramExchangeTest {
     @Test
     void shouldRefuseOtherNonces() {
         assertThatThrownBy(() -> finish("mine", PASSWORD)).isInstanceOf(SaslException.class);
-        assertThatThrownBy(() -> finish("other" + exchange.challenge().nonce(), PASSWORD)).isInstanceOf(SaslException.class);
+        assertThatThrownBy(() -> finish("other" + exchange.challenge().nonce(), PASSWORD))
+                .isInstanceOf(SaslException.class);
     }
 
     @Test
     void shouldRefuseAProofOfAnotherLength() {
-        String last = "c=biws,r=" + exchange.challenge().nonce() + ",p=" + Base64.getEncoder().encodeToString(new byte[3]);
+        String last = "c=biws,r=" + exchange.challenge().nonce() + ",p="
+                + Base64.getEncoder().encodeToString(new byte[3]);
         assertThatThrownBy(() -> exchange.finish(last.getBytes(UTF_8))).isInstanceOf(SaslException.class);
     }
 }

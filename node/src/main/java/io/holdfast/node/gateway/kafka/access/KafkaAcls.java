@@ -1,17 +1,13 @@
 package io.holdfast.node.gateway.kafka.access;
 
-import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.Need;
-import java.util.stream.Stream;
-import java.util.HashSet;
-import java.util.Set;
-import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions.Acl;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.GrantPermissionsRequest;
 import io.holdfast.v1.ListPermissionsRequest;
@@ -19,10 +15,13 @@ import io.holdfast.v1.Permission;
 import io.holdfast.v1.RevokePermissionsRequest;
 import io.holdfast.v1.SecurityServiceGrpc;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -129,7 +128,9 @@ public final class KafkaAcls {
                         .setErrorMessage(KafkaErrors.message(failure));
             }
             Map<ResourcePattern, DescribeAclsResource> resources = new LinkedHashMap<>();
-            for (Acl acl : found.stream().flatMap(one -> shown(one, request.operation())).toList()) {
+            for (Acl acl : found.stream()
+                    .flatMap(one -> shown(one, request.operation()))
+                    .toList()) {
                 resources
                         .computeIfAbsent(
                                 binding(acl).pattern(),
@@ -158,23 +159,39 @@ public final class KafkaAcls {
     public CompletableFuture<CreateAclsResponseData> create(RequestContext context, CreateAclsRequestData request) {
         List<Acl> acls = request.creations().stream().map(KafkaAcls::acl).toList();
         Set<Acl> together = new HashSet<>(acls);
-        return GrpcFutures.all(acls.stream().map(one -> create(context, one, together)).toList())
+        return GrpcFutures.all(
+                        acls.stream().map(one -> create(context, one, together)).toList())
                 .thenApply(all -> new CreateAclsResponseData().setResults(new ArrayList<>(all)));
     }
 
     private static Acl acl(AclCreation one) {
-        return new Acl(one.resourceType(), one.resourceName(), one.resourcePatternType(), one.principal(), one.host(), one.operation(), one.permissionType());
+        return new Acl(
+                one.resourceType(),
+                one.resourceName(),
+                one.resourcePatternType(),
+                one.principal(),
+                one.host(),
+                one.operation(),
+                one.permissionType());
     }
 
     private boolean isHeld(Permission wanted) {
         Need need = new Need(wanted.getAction(), wanted.getResourceType(), wanted.getResource());
-        return state.image().users().permissionsOf(wanted.getGrantee()).stream().anyMatch(held -> AccessControl.allows(held, need));
+        return state.image().users().permissionsOf(wanted.getGrantee()).stream()
+                .anyMatch(held -> AccessControl.allows(held, need));
     }
 
     private CompletableFuture<AclCreationResult> create(RequestContext context, Acl acl, Set<Acl> together) {
-        CompletableFuture<?> granted = operations.checked(context, SecurityServiceGrpc.getGrantPermissionsMethod(), GrantPermissionsRequest.getDefaultInstance(),
-                checked -> operations.call(checked, SecurityServiceGrpc.getGrantPermissionsMethod(),
-                    GrantPermissionsRequest.newBuilder().addAllPermissions(KafkaPermissions.permissions(acl, together, this::isHeld)).build()));
+        CompletableFuture<?> granted = operations.checked(
+                context,
+                SecurityServiceGrpc.getGrantPermissionsMethod(),
+                GrantPermissionsRequest.getDefaultInstance(),
+                checked -> operations.call(
+                        checked,
+                        SecurityServiceGrpc.getGrantPermissionsMethod(),
+                        GrantPermissionsRequest.newBuilder()
+                                .addAllPermissions(KafkaPermissions.permissions(acl, together, this::isHeld))
+                                .build()));
         return granted.handle((ok, failure) -> failure == null
                 ? new AclCreationResult()
                 : new AclCreationResult()
@@ -190,13 +207,20 @@ public final class KafkaAcls {
     }
 
     private CompletableFuture<DeleteAclsFilterResult> delete(RequestContext context, AclBindingFilter filter) {
-        return operations.checked(context, SecurityServiceGrpc.getRevokePermissionsMethod(), RevokePermissionsRequest.getDefaultInstance(), checked -> matching(checked, filter)
-.thenCompose(found -> operations.call(checked,
-                                SecurityServiceGrpc.getRevokePermissionsMethod(),
-                                RevokePermissionsRequest.newBuilder()
-                                        .addAllPermissions(found)
-                                        .build())
-                        .thenApply(ok -> found)))
+        return operations
+                .checked(
+                        context,
+                        SecurityServiceGrpc.getRevokePermissionsMethod(),
+                        RevokePermissionsRequest.getDefaultInstance(),
+                        checked -> matching(checked, filter)
+                                .thenCompose(found -> operations
+                                        .call(
+                                                checked,
+                                                SecurityServiceGrpc.getRevokePermissionsMethod(),
+                                                RevokePermissionsRequest.newBuilder()
+                                                        .addAllPermissions(found)
+                                                        .build())
+                                        .thenApply(ok -> found)))
                 .handle((found, failure) -> failure != null
                         ? new DeleteAclsFilterResult()
                                 .setErrorCode(KafkaErrors.ofCluster(failure))

@@ -1,8 +1,5 @@
 package io.holdfast.node.gateway.kafka.access;
 
-import java.util.stream.Stream;
-import java.util.function.Predicate;
-import java.util.Set;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.node.request.AccessControl;
@@ -16,6 +13,9 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.PatternType;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +107,8 @@ public final class KafkaPermissions {
     /** The ACLs that stand for a permission. Together, they would grant it again. */
     static List<Acl> acls(Permission permission) {
         Acl acl = acl(permission);
-        return permission.getResourceType() == ResourceType.RESOURCE_TYPE_TOPIC && permission.getAction() == Action.ACTION_ALTER
+        return permission.getResourceType() == ResourceType.RESOURCE_TYPE_TOPIC
+                        && permission.getAction() == Action.ACTION_ALTER
                 ? List.of(acl, acl.with(AclOperation.ALTER_CONFIGS))
                 : List.of(acl);
     }
@@ -131,7 +132,8 @@ public final class KafkaPermissions {
 
     /** An action without a meaning for its resource only lets its holder describe it. */
     private static AclOperation operation(Permission permission) {
-        if (permission.getResourceType() == ResourceType.RESOURCE_TYPE_PRODUCER && permission.getAction() == Action.ACTION_PUBLISH) {
+        if (permission.getResourceType() == ResourceType.RESOURCE_TYPE_PRODUCER
+                && permission.getAction() == Action.ACTION_PUBLISH) {
             return AclOperation.WRITE;
         }
         return OPERATIONS.getOrDefault(permission.getResourceType(), Map.of()).entrySet().stream()
@@ -196,8 +198,11 @@ public final class KafkaPermissions {
                 .setResource(type == ResourceType.RESOURCE_TYPE_CLUSTER ? "" : acl.resource + (isPrefix ? "*" : ""));
         if (action != null) {
             Predicate<AclOperation> isAllowed = other -> operations.containsKey(other)
-                    && (together.contains(acl.with(other)) || isHeld.test(permission.setAction(operations.get(other)).build()));
-            if (!together.contains(acl.with(AclOperation.ALL)) && !isHeld.test(permission.setAction(action).build())) {
+                    && (together.contains(acl.with(other))
+                            || isHeld.test(
+                                    permission.setAction(operations.get(other)).build()));
+            if (!together.contains(acl.with(AclOperation.ALL))
+                    && !isHeld.test(permission.setAction(action).build())) {
                 checkNotWider(type, operation, isAllowed);
             }
         }
@@ -212,7 +217,8 @@ public final class KafkaPermissions {
     /** @param isAllowed whether the same principal gets, or has, another operation on the same resource */
     private static void checkNotWider(ResourceType type, AclOperation operation, Predicate<AclOperation> isAllowed) {
         if (operation == AclOperation.DESCRIBE_CONFIGS) {
-            if (Stream.of(AclOperation.DESCRIBE, AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE).noneMatch(isAllowed)) {
+            if (Stream.of(AclOperation.DESCRIBE, AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE)
+                    .noneMatch(isAllowed)) {
                 throw wider("DESCRIBE", operation, "shows more than settings");
             }
             return;
@@ -221,7 +227,10 @@ public final class KafkaPermissions {
         switch (type) {
             case RESOURCE_TYPE_TOPIC -> {
                 if (alters && !(isAllowed.test(AclOperation.ALTER) && isAllowed.test(AclOperation.ALTER_CONFIGS))) {
-                    throw wider(operation == AclOperation.ALTER ? "ALTER_CONFIGS" : "ALTER", operation, "changes both settings and partitions");
+                    throw wider(
+                            operation == AclOperation.ALTER ? "ALTER_CONFIGS" : "ALTER",
+                            operation,
+                            "changes both settings and partitions");
                 }
             }
             case RESOURCE_TYPE_GROUP -> {
@@ -241,7 +250,9 @@ public final class KafkaPermissions {
     }
 
     private static Refusal wider(String missing, AclOperation asked, String effect) {
-        return Refusal.invalid("allow " + missing + " in the same request, or use 'holdfast permission grant': the permission for " + asked + " also " + effect + ", which " + asked + " alone does not allow in Kafka");
+        return Refusal.invalid(
+                "allow " + missing + " in the same request, or use 'holdfast permission grant': the permission for "
+                        + asked + " also " + effect + ", which " + asked + " alone does not allow in Kafka");
     }
 
     private static @Nullable ResourceType type(byte kafkaType) {

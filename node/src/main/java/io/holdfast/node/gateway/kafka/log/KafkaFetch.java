@@ -148,7 +148,7 @@ public final class KafkaFetch {
             return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID));
         }
         try {
-            node.access().check(context.principal(), Need.topic(Action.ACTION_CONSUME, topic));
+            node.access().check(context, "Read", Need.topic(Action.ACTION_CONSUME, topic));
             TopicPartition partition = TopicPartition.newBuilder()
                     .setTopic(topic)
                     .setPartition(asked.partition())

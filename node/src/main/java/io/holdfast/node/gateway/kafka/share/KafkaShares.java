@@ -156,9 +156,11 @@ public final class KafkaShares {
     private short error(RequestContext context, Place place) {
         TopicRow topic = node.state().image().topic(place.topicId());
         int partition = place.partition();
-        if (topic == null
-                || !node.access().permits(context, "Poll", Need.topic(Action.ACTION_DESCRIBE, topic.getName()))) {
+        if (topic == null) {
             return KafkaErrors.UNKNOWN_TOPIC_ID;
+        }
+        if (!node.access().permits(context, "Poll", Need.topic(Action.ACTION_CONSUME, topic.getName()))) {
+            return KafkaErrors.TOPIC_AUTHORIZATION_FAILED;
         }
         if (partition < 0 || partition >= topic.getAssignmentsCount()) {
             return KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION;

@@ -1,16 +1,16 @@
 package io.holdfast.node.gateway.kafka.access;
 
-import io.holdfast.v1.Action;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions.Acl;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.Permission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
@@ -35,7 +35,14 @@ class KafkaPermissionsTest {
     }
 
     private static Acl acl(ResourceType type, String resource, String principal, String host, AclOperation operation) {
-        return new Acl(type.code(), resource, PatternType.LITERAL.code(), principal, host, operation.code(), KafkaPermissions.ALLOW);
+        return new Acl(
+                type.code(),
+                resource,
+                PatternType.LITERAL.code(),
+                principal,
+                host,
+                operation.code(),
+                KafkaPermissions.ALLOW);
     }
 
     private static Acl acl(ResourceType type, AclOperation operation) {
@@ -65,37 +72,59 @@ class KafkaPermissionsTest {
                 }
             }
         }
-        assertThat(accepted).containsExactlyInAnyOrder(
-                "TOPIC ALL: ALTER CONSUME CREATE DELETE DESCRIBE PUBLISH",
-                "TOPIC READ: CONSUME", "TOPIC WRITE: PUBLISH", "TOPIC CREATE: CREATE", "TOPIC DELETE: DELETE", "TOPIC DESCRIBE: DESCRIBE",
-                "GROUP ALL: ALTER CONSUME CREATE DELETE DESCRIBE",
-                "GROUP READ: CONSUME", "GROUP DELETE: DELETE", "GROUP DESCRIBE: DESCRIBE",
-                "CLUSTER ALL: ALTER DESCRIBE OPERATE", "CLUSTER ALTER: ALTER", "CLUSTER DESCRIBE: DESCRIBE");
+        assertThat(accepted)
+                .containsExactlyInAnyOrder(
+                        "TOPIC ALL: ALTER CONSUME CREATE DELETE DESCRIBE PUBLISH",
+                        "TOPIC READ: CONSUME",
+                        "TOPIC WRITE: PUBLISH",
+                        "TOPIC CREATE: CREATE",
+                        "TOPIC DELETE: DELETE",
+                        "TOPIC DESCRIBE: DESCRIBE",
+                        "GROUP ALL: ALTER CONSUME CREATE DELETE DESCRIBE",
+                        "GROUP READ: CONSUME",
+                        "GROUP DELETE: DELETE",
+                        "GROUP DESCRIBE: DESCRIBE",
+                        "CLUSTER ALL: ALTER DESCRIBE OPERATE",
+                        "CLUSTER ALTER: ALTER",
+                        "CLUSTER DESCRIBE: DESCRIBE");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "TOPIC,ALTER,ALTER_CONFIGS,ALTER", "TOPIC,ALTER_CONFIGS,ALTER,ALTER", "TOPIC,ALTER_CONFIGS,DELETE,''",
-        "TOPIC,DESCRIBE_CONFIGS,READ,DESCRIBE", "GROUP,ALTER,ALL,ALTER", "GROUP,ALTER,ALTER_CONFIGS,''", "GROUP,DESCRIBE_CONFIGS,WRITE,''",
-        "CLUSTER,CLUSTER_ACTION,ALTER,OPERATE", "CLUSTER,CLUSTER_ACTION,ALTER_CONFIGS,''", "CLUSTER,DESCRIBE_CONFIGS,DESCRIBE,DESCRIBE"
+        "TOPIC,ALTER,ALTER_CONFIGS,ALTER",
+        "TOPIC,ALTER_CONFIGS,ALTER,ALTER",
+        "TOPIC,ALTER_CONFIGS,DELETE,''",
+        "TOPIC,DESCRIBE_CONFIGS,READ,DESCRIBE",
+        "GROUP,ALTER,ALL,ALTER",
+        "GROUP,ALTER,ALTER_CONFIGS,''",
+        "GROUP,DESCRIBE_CONFIGS,WRITE,''",
+        "CLUSTER,CLUSTER_ACTION,ALTER,OPERATE",
+        "CLUSTER,CLUSTER_ACTION,ALTER_CONFIGS,''",
+        "CLUSTER,DESCRIBE_CONFIGS,DESCRIBE,DESCRIBE"
     })
-    void shouldAcceptOthersTogetherWithTheRest(ResourceType type, AclOperation asked, AclOperation beside, String actions) {
+    void shouldAcceptOthersTogetherWithTheRest(
+            ResourceType type, AclOperation asked, AclOperation beside, String actions) {
         Acl acl = acl(type, asked);
         assertThat(granted(acl, Set.of(acl, acl(type, beside)))).isEqualTo(actions);
-        assertThat(granted(acl, Set.of(acl, acl(type, "kafka-cluster", "User:bert", "*", beside)))).as("beside that of another user").isEmpty();
+        assertThat(granted(acl, Set.of(acl, acl(type, "kafka-cluster", "User:bert", "*", beside))))
+                .as("beside that of another user")
+                .isEmpty();
     }
 
     @Test
     void shouldAcceptWhatAddsNothing() {
         Acl acl = acl(ResourceType.TOPIC, AclOperation.DESCRIBE_CONFIGS);
-        assertThat(KafkaPermissions.permissions(acl, Set.of(acl), held -> held.getAction() == Action.ACTION_DESCRIBE)).hasSize(1);
+        assertThat(KafkaPermissions.permissions(acl, Set.of(acl), held -> held.getAction() == Action.ACTION_DESCRIBE))
+                .hasSize(1);
     }
 
     @Test
     void shouldGrantAgainWhatItShowsOfATopic() {
         for (Permission permission : alone(acl(ResourceType.TOPIC, AclOperation.ALL))) {
             Set<Acl> shown = Set.copyOf(KafkaPermissions.acls(permission));
-            assertThat(shown).allSatisfy(acl -> assertThat(KafkaPermissions.permissions(acl, shown, held -> false)).containsExactly(permission));
+            assertThat(shown)
+                    .allSatisfy(acl -> assertThat(KafkaPermissions.permissions(acl, shown, held -> false))
+                            .containsExactly(permission));
         }
     }
 
@@ -111,11 +140,16 @@ class KafkaPermissionsTest {
     @Test
     void shouldNotGrantMoreThanTheAclSays() {
         for (Acl acl : new Acl[] {
-            acl(PatternType.LITERAL, "ord*"), acl(PatternType.PREFIXED, ""), acl(PatternType.PREFIXED, "*"), acl(PatternType.ANY, "orders"), acl(PatternType.MATCH, "*"), acl(PatternType.UNKNOWN, "orders"),
- acl(ResourceType.CLUSTER, "staging", "User:anna", "*", AclOperation.ALTER),
- acl(ResourceType.TOPIC, "orders", "User:role:support", "*", AclOperation.READ),
- acl(ResourceType.TOPIC, "orders", "User:*", "*", AclOperation.READ),
- acl(ResourceType.TOPIC, "orders", "User:anna", "192.0.2.7", AclOperation.READ)
+            acl(PatternType.LITERAL, "ord*"),
+            acl(PatternType.PREFIXED, ""),
+            acl(PatternType.PREFIXED, "*"),
+            acl(PatternType.ANY, "orders"),
+            acl(PatternType.MATCH, "*"),
+            acl(PatternType.UNKNOWN, "orders"),
+            acl(ResourceType.CLUSTER, "staging", "User:anna", "*", AclOperation.ALTER),
+            acl(ResourceType.TOPIC, "orders", "User:role:support", "*", AclOperation.READ),
+            acl(ResourceType.TOPIC, "orders", "User:*", "*", AclOperation.READ),
+            acl(ResourceType.TOPIC, "orders", "User:anna", "192.0.2.7", AclOperation.READ)
         }) {
             assertThatThrownBy(() -> alone(acl)).isInstanceOf(Refusal.class);
         }
