@@ -135,6 +135,12 @@ limits:
   connections: 8000
   partitions-per-topic: 10000
 
+groups:
+  # The cluster deletes a consumer group, with its offsets, that has had no members and no commits for this time. The time
+  # starts again when another process coordinates the group. A group for which a topic keeps records never expires. 0s: groups
+  # expire only when the cluster is close to its limit of groups.
+  idle-expiry: 0s
+
 producers:
   # A partition forgets an idempotent producer that has sent no batch for this time. The second time is for producers with
   # a name.

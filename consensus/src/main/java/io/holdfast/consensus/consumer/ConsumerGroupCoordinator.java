@@ -68,11 +68,12 @@ public final class ConsumerGroupCoordinator {
      * Answers when the member's partitions have changed since the version it has seen, or when its wait time is over.
      *
      * @param topicsMustExist whether to refuse names of topics that do not exist. Otherwise they are assigned once they do
+     * @param ignoresSplits whether the member takes a partition that was split off before the group has read its parent. Needs feature level 2
      */
     public CompletableFuture<HeartbeatResponse> heartbeat(
-            HeartbeatRequest request, ConsumerGroupConfig config, boolean topicsMustExist, long waitMs) {
+            HeartbeatRequest request, ConsumerGroupConfig config, boolean topicsMustExist, boolean ignoresSplits, long waitMs) {
         Heartbeat heartbeat = new Heartbeat(
-                request, config, topicsMustExist, sessions.nowMs(), System.nanoTime() + waitMs * 1_000_000);
+                request, config, topicsMustExist, ignoresSplits, sessions.nowMs(), System.nanoTime() + waitMs * 1_000_000);
         return shard.barrier().thenComposeAsync(ok -> step(heartbeat), executor);
     }
 
@@ -202,7 +203,16 @@ public final class ConsumerGroupCoordinator {
                 });
     }
 
-    private static void check(String group, ConsumerGroupResult result) {
+    /** Deletes a group, unless it has been used since. Completes with whether it is gone. */
+public CompletableFuture<Boolean> expire(UnusedGroup unused) {
+return commands.changeUnlessUsed(table -> {
+ConsumerGroupState state = table.state(unused.name());
+return state == null || !state.members().isEmpty() || !UnusedGroup.of(state).equals(unused) ? null
+: GroupCommands.operation(unused.name()).setDelete(ConsumerGroupDelete.getDefaultInstance()).build();
+}).thenApply(result -> !views.exists(unused.name()));
+}
+
+private static void check(String group, ConsumerGroupResult result) {
         if (result.getUnknownGroup()) {
             throw ConsumerGroupViews.notFound(group);
         }

@@ -149,6 +149,7 @@ final class ConsumerGroupState {
     void join(ConsumerGroupJoin join, ConsumerGroupResult.Builder result) {
         GroupMember existing = members.get(join.getMember());
         if (existing != null) {
+existing.setIgnoresSplits(join.getIgnoresSplits());
             if (existing.differs(join.getRack(), join.getTopicsList())) {
                 existing.update(join.getRack(), join.getTopicsList());
                 epoch++;
@@ -157,7 +158,8 @@ final class ConsumerGroupState {
         }
         GroupMember joining =
                 new GroupMember(join.getMember(), join.getInstance(), join.getRack(), join.getTopicsList());
-        GroupMember before = withInstance(join.getInstance());
+        joining.setIgnoresSplits(join.getIgnoresSplits());
+GroupMember before = withInstance(join.getInstance());
         if (before != null && !before.isAway()) {
             result.setInstanceInUse(true);
             return;
@@ -311,7 +313,7 @@ final class ConsumerGroupState {
                     && partition.epoch() == owned.getOwnershipEpoch()) {
                 String metadata = commit.getMetadataCount() == 0 ? "" : commit.getMetadata(i);
                 if (commit.getInOrder()) {
-                    partition.seek(commit.getOffsets(i), metadata);
+                    partition.seek(commit.getOffsets(i), metadata, commit.getLeaderEpochsCount() == 0 ? Ownership.NO_LEADER_EPOCH : commit.getLeaderEpochs(i));
                 } else {
                     partition.commit(commit.getOffsets(i), metadata);
                 }
@@ -343,7 +345,7 @@ final class ConsumerGroupState {
                 continue;
             }
             Ownership partition = partitions.computeIfAbsent(at, Ownership::new);
-            partition.seek(row.getOffset(), row.getMetadata());
+            partition.seek(row.getOffset(), row.getMetadata(), row.hasLeaderEpoch() ? row.getLeaderEpoch() : Ownership.NO_LEADER_EPOCH);
             GroupMember owner = partition.owner() == null ? null : members.get(partition.owner());
             if (owner != null) {
                 partition.renew(version);

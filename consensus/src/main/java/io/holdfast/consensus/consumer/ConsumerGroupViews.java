@@ -1,5 +1,6 @@
 package io.holdfast.consensus.consumer;
 
+import io.holdfast.internal.v1.OwnedPartition;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Rates;
 import io.holdfast.consensus.Refusal;
@@ -39,12 +40,19 @@ public final class ConsumerGroupViews {
     /** @throws Refusal if the shard has reached its limit of groups */
     static void checkRoom(ConsumerGroupTable table) {
         if (table.states().size() >= GROUPS_MAX) {
-            throw Refusal.invalid("delete unused consumer groups: the shard for this group has reached its limit of "
+            throw Refusal.invalid("delete unused consumer groups, or set groups.idle-expiry: the shard for this group has reached its limit of "
                     + GROUPS_MAX + " groups");
         }
     }
 
-    /** Number of members of all groups. */
+    static boolean isCrowded(ConsumerGroupTable table) { return table.states().size() >= GROUPS_MAX * 4 / 5; }
+
+/** The ids of the topics that may keep records for a group; none if it does not exist. */
+public Set<Long> readTopicIds(String group) {
+return shard.ask(table -> { ConsumerGroupState state = table.state(group); return state == null ? Set.of() : Positions.topicIds(state); });
+}
+
+/** Number of members of all groups. */
     public int members() {
         return shard.ask(table -> table.states().stream()
                 .mapToInt(state -> state.members().size())
@@ -61,7 +69,16 @@ public final class ConsumerGroupViews {
         });
     }
 
-    public boolean exists(String group) {
+    /** Whether a member owns a partition under this ownership epoch. */
+public boolean owns(String group, String member, OwnedPartition owned) {
+return shard.ask(table -> {
+ConsumerGroupState state = table.state(group);
+Ownership partition = state == null ? null : state.partition(new PartitionName(owned.getTopicId(), owned.getPartition()));
+return partition != null && partition.isOwnedBy(member) && partition.epoch() == owned.getOwnershipEpoch();
+});
+}
+
+public boolean exists(String group) {
         return shard.ask(table -> table.state(group) != null);
     }
 
@@ -86,16 +103,13 @@ public final class ConsumerGroupViews {
                 if (topic != null) {
                     known.getDescriptionBuilder().addPartitions(api(state, topic, partition));
                     known.addStarts(Heartbeat.start(state, topic, partition));
-                    known.addMetadata(partition.metadata());
+                    known.addMetadata(partition.metadata()).addLeaderEpochs(partition.leaderEpoch());
                     continue;
                 }
                 Long committed = partition.committed();
                 if (committed != null) {
-                    known.addOthers(OffsetRow.newBuilder()
-                            .setTopicId(partition.name().topicId())
-                            .setPartition(partition.name().partition())
-                            .setOffset(committed)
-                            .setMetadata(partition.metadata()));
+                    OffsetRow.Builder other = known.addOthersBuilder().setTopicId(partition.name().topicId()).setPartition(partition.name().partition()).setOffset(committed).setMetadata(partition.metadata());
+if (partition.leaderEpoch() != Ownership.NO_LEADER_EPOCH) { other.setLeaderEpoch(partition.leaderEpoch()); }
                 }
             }
             return known.build();
@@ -143,7 +157,7 @@ public final class ConsumerGroupViews {
         }
         Long committed = partition.committed();
         if (committed != null) {
-            one.setCommitted(committed);
+            one.setCommitted(committed).setMetadata(partition.metadata());
         }
         return one.build();
     }

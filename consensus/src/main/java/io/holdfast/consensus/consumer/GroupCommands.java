@@ -29,8 +29,7 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
     private final CommandQueue<Change, ConsumerGroupReply> changes;
 
     record Change(
-            Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation,
-            CompletableFuture<ConsumerGroupResult> result)
+            Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation, boolean givesWay, CompletableFuture<ConsumerGroupResult> result)
             implements CommandQueue.Request {}
 
     /** @param onApplied receives, on the executor, the groups that a command has changed */
@@ -59,7 +58,15 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
      */
     CompletableFuture<ConsumerGroupResult> change(
             Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation) {
-        Change change = new Change(operation, new CompletableFuture<>());
+        return offer(new Change(operation, false, new CompletableFuture<>()));
+}
+
+/** As {@link #change}, but does nothing if an earlier operation of the same command changes the group. */
+CompletableFuture<ConsumerGroupResult> changeUnlessUsed(Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation) {
+return offer(new Change(operation, true, new CompletableFuture<>()));
+}
+
+private CompletableFuture<ConsumerGroupResult> offer(Change change) {
         changes.offer(change);
         return change.result();
     }
@@ -76,6 +83,7 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
         ConsumerGroupCommand.Builder command = ConsumerGroupCommand.newBuilder();
         List<Change> written = new ArrayList<>();
         List<Change> needless = new ArrayList<>();
+Set<String> groups = new LinkedHashSet<>();
         shard.ask(table -> {
             for (Change change : all) {
                 ConsumerGroupOperation operation;
@@ -85,11 +93,12 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
                     change.result().completeExceptionally(refusal);
                     continue;
                 }
-                if (operation == null) {
+                if (operation == null || (change.givesWay() && groups.contains(operation.getGroup()))) {
                     needless.add(change);
                 } else {
                     command.addOperations(operation);
                     written.add(change);
+groups.add(operation.getGroup());
                 }
             }
             return null;
@@ -98,8 +107,7 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
         if (written.isEmpty()) {
             return null;
         }
-        Set<String> groups = new LinkedHashSet<>();
-        command.getOperationsList().forEach(operation -> groups.add(operation.getGroup()));
+        
         return new CommandQueue.Decision<>(command.build(), (reply, failure) -> {
             finish(written, reply, failure);
             if (failure == null) {

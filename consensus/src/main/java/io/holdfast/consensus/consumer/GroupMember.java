@@ -10,6 +10,7 @@ final class GroupMember {
     private String rack;
     private List<String> topics;
     private boolean away;
+    private boolean ignoresSplits;
     private long viewVersion;
 
     GroupMember(String id, String instance, String rack, List<String> topics) {
@@ -22,6 +23,7 @@ final class GroupMember {
     static GroupMember of(ConsumerGroupMemberRow row) {
         GroupMember member = new GroupMember(row.getId(), row.getInstance(), row.getRack(), row.getTopicsList());
         member.away = row.getAway();
+member.ignoresSplits = row.getIgnoresSplits();
         member.viewVersion = row.getViewVersion();
         return member;
     }
@@ -32,7 +34,7 @@ final class GroupMember {
                 .setInstance(instance)
                 .setRack(rack)
                 .addAllTopics(topics)
-                .setAway(away)
+                .setAway(away).setIgnoresSplits(ignoresSplits)
                 .setViewVersion(viewVersion)
                 .build();
     }
@@ -92,4 +94,9 @@ final class GroupMember {
     void viewChanged(long version) {
         viewVersion = version;
     }
+
+/** Whether the member takes a partition that was split off before the group has read its parent. */
+boolean ignoresSplits() { return ignoresSplits; }
+
+void setIgnoresSplits(boolean ignores) { ignoresSplits = ignores; }
 }

@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config settings for the group if this heartbeat creates it, including defaults
  * @param topicsMustExist whether to refuse names of topics that do not exist
+ * @param ignoresSplits whether the member takes a partition that was split off before the group has read its parent
  * @param receivedMs on the clock of {@link Sessions}
  * @param deadlineNanos time by which to answer even if nothing has changed
  */
 record Heartbeat(
         HeartbeatRequest request,
         ConsumerGroupConfig config,
-        boolean topicsMustExist,
+        boolean topicsMustExist, boolean ignoresSplits,
         long receivedMs,
         long deadlineNanos) {
     static final int MEMBERS_MAX = 2000;
@@ -68,13 +69,13 @@ record Heartbeat(
                             + "' has reached its limit of " + MEMBERS_MAX,
                     JOIN_AGAIN_AFTER);
         }
-        if (member == null || member.differs(request.getRack(), request.getTopicsList())) {
+        if (member == null || member.differs(request.getRack(), request.getTopicsList()) || (ignoresSplits && !member.ignoresSplits())) {
             checkTopics(topics);
             return operation
                     .setJoin(ConsumerGroupJoin.newBuilder()
                             .setMember(request.getMemberId())
                             .setInstance(request.getInstanceId())
-                            .setRack(request.getRack())
+                            .setRack(request.getRack()).setIgnoresSplits(ignoresSplits)
                             .addAllTopics(request.getTopicsList()))
                     .build();
         }

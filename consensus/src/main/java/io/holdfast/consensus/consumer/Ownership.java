@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
  * version, that it has released it. Part of the replicated {@link ConsumerGroupState}; not thread-safe.
  */
 final class Ownership {
-    private final PartitionName name;
+    static final int NO_LEADER_EPOCH = -1;
+
+private final PartitionName name;
     private @Nullable String owner;
     private long epoch;
     /** Version at which the owner was asked to release the partition; 0 if it may keep it. */
@@ -18,6 +20,7 @@ final class Ownership {
     private @Nullable String target;
     private @Nullable Long committed;
     private String metadata = "";
+private int leaderEpoch = NO_LEADER_EPOCH;
 
     Ownership(PartitionName name) {
         this.name = name;
@@ -31,6 +34,7 @@ final class Ownership {
         one.target = row.getTarget().isEmpty() ? null : row.getTarget();
         one.committed = row.hasCommitted() ? row.getCommitted() : null;
         one.metadata = row.getMetadata();
+one.leaderEpoch = row.hasLeaderEpoch() ? row.getLeaderEpoch() : NO_LEADER_EPOCH;
         return one;
     }
 
@@ -45,7 +49,8 @@ final class Ownership {
         if (committed != null) {
             row.setCommitted(committed).setMetadata(metadata);
         }
-        return row.build();
+        if (leaderEpoch != NO_LEADER_EPOCH) { row.setLeaderEpoch(leaderEpoch); }
+return row.build();
     }
 
     PartitionName name() {
@@ -119,20 +124,25 @@ final class Ownership {
         return metadata;
     }
 
-    /** Commits an offset. A lower offset than the committed one has no effect, because commits can arrive out of order. */
+    /** The leader epoch that a client stored with the committed offset, or {@link #NO_LEADER_EPOCH}. */
+int leaderEpoch() { return leaderEpoch; }
+
+/** Commits an offset. A lower offset than the committed one has no effect, because commits can arrive out of order. */
     void commit(long offset, String withMetadata) {
         if (committed == null || offset >= committed) {
-            seek(offset, withMetadata);
+            seek(offset, withMetadata, NO_LEADER_EPOCH);
         }
     }
 
     /** Sets the committed offset, even if it is lower. */
-    void seek(long offset, String withMetadata) {
+    void seek(long offset, String withMetadata, int withLeaderEpoch) {
+leaderEpoch = withLeaderEpoch;
         committed = offset;
         metadata = withMetadata;
     }
 
     void forgetOffset() {
+leaderEpoch = NO_LEADER_EPOCH;
         committed = null;
         metadata = "";
     }

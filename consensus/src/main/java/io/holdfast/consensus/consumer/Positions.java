@@ -1,5 +1,6 @@
 package io.holdfast.consensus.consumer;
 
+import java.util.Set;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.v1.Start;
 import java.util.Collection;
@@ -29,7 +30,10 @@ public final class Positions {
                 .toList();
     }
 
-    private static Map<Long, ConsumerGroupPositions.Builder> of(ConsumerGroupState state) {
+    /** The topics that a group reads. */
+static Set<Long> topicIds(ConsumerGroupState state) { return Set.copyOf(state.topics().isEmpty() ? of(state).keySet() : state.topics().keySet()); }
+
+private static Map<Long, ConsumerGroupPositions.Builder> of(ConsumerGroupState state) {
         Map<Long, ConsumerGroupPositions.Builder> all = new TreeMap<>();
         state.topics().forEach((topicId, topic) -> all.put(topicId, start(state, topicId, topic.getEarlyPartitions())));
         boolean neverHadMembers = state.members().isEmpty() && state.topics().isEmpty();

@@ -2,6 +2,7 @@ package io.holdfast.consensus.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.HeartbeatRequest;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class ConsumerGroupCoordinatorTest {
                 .setCreateWith(ConsumerGroupConfig.getDefaultInstance())
                 .addTopics(OneTopic.NAME)
                 .build();
-        coordinator.heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, 0);
+        coordinator.heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, false, 0);
     }
 
     @Test
@@ -46,4 +47,14 @@ class ConsumerGroupCoordinatorTest {
         coordinator.tick();
         assertThat(coordinator.isActive()).isFalse();
     }
+
+@Test
+void shouldExpireOnlyAGroupThatWasNotUsedSince() {
+coordinator.create("g", ConsumerGroupConfig.getDefaultInstance()).join();
+UnusedGroup before = UnusedGroup.of(shard.table.state("g"));
+coordinator.seek("g", ConsumerGroupSeek.getDefaultInstance()).join();
+
+assertThat(coordinator.expire(before).join()).isFalse();
+assertThat(coordinator.expire(UnusedGroup.of(shard.table.state("g"))).join()).isTrue();
+}
 }

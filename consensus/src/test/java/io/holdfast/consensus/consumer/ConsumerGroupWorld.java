@@ -295,7 +295,7 @@ final class ConsumerGroupWorld implements TopicSource {
 
     private void answer(HeartbeatRequest request, Hearing to) {
         long receivedMs = nowMs;
-        Heartbeat heartbeat = new Heartbeat(request, CONFIG, true, receivedMs, System.nanoTime());
+        Heartbeat heartbeat = new Heartbeat(request, CONFIG, true, false, receivedMs, System.nanoTime());
         try {
             ConsumerGroupOperation needed = heartbeat.needs(table, this);
             while (needed != null) {

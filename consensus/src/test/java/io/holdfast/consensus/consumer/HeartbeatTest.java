@@ -30,7 +30,7 @@ class HeartbeatTest {
         if (create) {
             request.setCreateWith(ConsumerGroupConfig.getDefaultInstance());
         }
-        return new Heartbeat(request.build(), ConsumerGroupConfig.getDefaultInstance(), true, 0, 0)
+        return new Heartbeat(request.build(), ConsumerGroupConfig.getDefaultInstance(), true, false, 0, 0)
                 .needs(table, topics);
     }
 
@@ -83,7 +83,7 @@ class HeartbeatTest {
         HeartbeatRequest request =
                 HeartbeatRequest.newBuilder().setGroup("g").setMemberId(member).build();
         long inAMinute = System.nanoTime() + 60_000_000_000L;
-        return new Heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, 0, inAMinute).answer(table);
+        return new Heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, false, 0, inAMinute).answer(table);
     }
 
     @Test

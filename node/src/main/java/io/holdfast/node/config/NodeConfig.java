@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param httpHosts further names by which the HTTP port is reached, in lower case
  * @param initialNodes addresses for other nodes, by node id
  * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one
+ * @param groupIdleExpiry zero if unused consumer groups do not expire
  * @param kafkaPort 0 for none
  * @param kafkaCreatesTopics whether a topic that a Kafka client names is created if it does not exist
  * @param kafkaPartitions number of partitions of a topic if the Kafka client that creates it names none
@@ -52,6 +53,7 @@ public record NodeConfig(
         long segmentBytesMax,
         int payloadReaderThreads,
         long diskFreeBytesMin,
+        Duration groupIdleExpiry,
         Duration scrubInterval,
         long scrubBytesPerSecond,
         long compactionBytesMax,
@@ -164,7 +166,8 @@ public record NodeConfig(
                 read.size(Setting.STORAGE_SEGMENT_SIZE, 64 << 10, 1 << 30),
                 read.integer(Setting.STORAGE_READER_THREADS, 1, 1024),
                 read.longSize(Setting.STORAGE_DISK_FREE_MIN),
-                read.duration(Setting.STORAGE_SCRUB_INTERVAL),
+                read.duration(Setting.GROUPS_IDLE_EXPIRY),
+read.duration(Setting.STORAGE_SCRUB_INTERVAL),
                 read.longSize(Setting.STORAGE_SCRUB_RATE),
                 read.longSize(Setting.STORAGE_COMPACTION_MEMORY),
                 read.duration(Setting.STORAGE_COMPACTION_LAG),

@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.v1.Action;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
@@ -63,7 +64,8 @@ final class ConsumerGroupOperations {
     private final GroupLag lag;
     private final GroupSeek seek;
     private final Forwarder forwarder;
-    private final AccessControl access;
+    private final GroupCommits commits;
+private final GroupAccess access;
     private final Headers headers;
 
     ConsumerGroupOperations(
@@ -72,7 +74,7 @@ final class ConsumerGroupOperations {
             LocalShards local,
             ShardLeaders leaders,
             OutsideMembers outside,
-            GroupLag lag) {
+            GroupLag lag, GroupAccess access) {
         this.state = node.state();
         this.shards = shards;
         this.local = local;
@@ -81,7 +83,8 @@ final class ConsumerGroupOperations {
         this.lag = lag;
         this.seek = new GroupSeek(state, leaders, lag);
         this.forwarder = node.forwarder();
-        this.access = node.access();
+        this.commits = new GroupCommits(state, lag);
+this.access = access;
         this.headers = node.headers();
     }
 
@@ -111,8 +114,9 @@ final class ConsumerGroupOperations {
                 group,
                 coordinator -> {
                     outside.check(request.getGroup());
+access.checkKeptRecords(context, "Heartbeat", Action.ACTION_CONSUME, request.getGroup(), coordinator);
                     return coordinator
-                            .heartbeat(request, config, true, waitMs)
+                            .heartbeat(request, config, true, false, waitMs)
                             .thenApply(answer -> answer.toBuilder()
                                     .setHeader(headers.header())
                                     .build());
@@ -125,63 +129,32 @@ final class ConsumerGroupOperations {
         return atLeader(
                 context,
                 shards.of(request.getGroup()),
-                coordinator -> coordinator
-                        .leave(request.getGroup(), request.getMemberId(), request.getKeepPlace())
-                        .thenApply(ok -> LeaveConsumerGroupResponse.newBuilder()
-                                .setHeader(headers.header())
-                                .build()),
+                coordinator -> {
+access.checkKeptRecords(context, "LeaveConsumerGroup", Action.ACTION_CONSUME, request.getGroup(), coordinator);
+return coordinator.leave(request.getGroup(), request.getMemberId(), request.getKeepPlace()).thenApply(ok -> LeaveConsumerGroupResponse.newBuilder().setHeader(headers.header()).build());
+},
                 node -> node.leaveConsumerGroup(request));
     }
 
     private CompletableFuture<CommitOffsetsResponse> commitOffsets(
             RequestContext context, CommitOffsetsRequest request) {
         ConsumerGroupRequests.check(request);
+// By id, because the id decides which topic is meant, whatever name the request gives.
+List<Long> topicIds = request.getOffsetsList().stream().map(commits::topicId).toList();
+access.checkRead(context, "CommitOffsets", topicIds);
         return atLeader(
                 context,
                 shards.of(request.getGroup()),
                 coordinator ->
-                        coordinator.commit(request.getGroup(), commit(request)).thenApply(this::committed),
+                        commits.run(context, request, coordinator).thenApply(results -> CommitOffsetsResponse.newBuilder().setHeader(headers.header()).addAllResults(results).build()),
                 node -> node.commitOffsets(request));
-    }
-
-    /** Without a topic id in the request, uses the topic that currently has the name; 0, which no member owns, if there is none. */
-    private ConsumerGroupCommit commit(CommitOffsetsRequest request) {
-        ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder().setMember(request.getMemberId());
-        for (OffsetCommit one : request.getOffsetsList()) {
-            TopicPartition partition = one.getOwnership().getPartition();
-            TopicRow named = state.image().topic(partition.getTopic());
-            long now = named == null ? 0 : named.getTopicId();
-            commit.addOwnerships(OwnedPartition.newBuilder()
-                            .setTopicId(partition.getTopicId() == 0 ? now : partition.getTopicId())
-                            .setPartition(partition.getPartition())
-                            .setOwnershipEpoch(one.getOwnership().getOwnershipEpoch()))
-                    .addOffsets(one.getOffset());
-        }
-        return commit.build();
-    }
-
-    private CommitOffsetsResponse committed(List<Boolean> committed) {
-        CommitOffsetsResponse.Builder response =
-                CommitOffsetsResponse.newBuilder().setHeader(headers.header());
-        committed.forEach(ok -> response.addResults(
-                ok
-                        ? CommitOffsetResult.getDefaultInstance()
-                        : CommitOffsetResult.newBuilder()
-                                .setError(ItemError.newBuilder()
-                                        .setReason(ErrorReason.ERROR_REASON_OWNERSHIP_LOST)
-                                        .setMessage(
-                                                "stop reading the partition: another member owns it, or its offset was"
-                                                        + " set by a seek")
-                                        .setOutcome(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED))
-                                .build()));
-        return response.build();
     }
 
     // ---- operators
 
     private CompletableFuture<CreateConsumerGroupResponse> createConsumerGroup(
             RequestContext context, CreateConsumerGroupRequest request) {
-        ConsumerGroupRequests.checkGroup(request.getName());
+GroupNames.checkGroup(request.getName());
         ConsumerGroupConfig config = ConsumerGroupRequests.complete(request.getConfig());
         return shards.forMember(context, request.getName())
                 .thenCompose(shard -> atLeader(
@@ -214,7 +187,7 @@ final class ConsumerGroupOperations {
                     List<ConsumerGroup> groups = new ArrayList<>();
                     parts.forEach(part -> groups.addAll(part.getGroupsList()));
                     groups.removeIf(group ->
-                            !access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group.getName()));
+                            !access.maySeeGroup(context, group.getName()));
                     groups.sort(Comparator.comparing(ConsumerGroup::getName));
                     Page<ConsumerGroup> page =
                             Page.of(groups, ConsumerGroup::getName, request.getPageSize(), request.getPageToken());
@@ -226,7 +199,9 @@ final class ConsumerGroupOperations {
                 });
     }
 
-    private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
+    
+
+private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
             RequestContext context, DescribeConsumerGroupRequest request) {
         return leaders.describe(context, request.getName()).thenCompose(known -> describe(context, known));
     }
@@ -245,7 +220,7 @@ final class ConsumerGroupOperations {
                                 .setTopic(topic.getName())
                                 .setTopicId(topic.getTopicId())
                                 .setPartition(other.getPartition()))
-                        .setCommitted(other.getOffset())
+                        .setCommitted(other.getOffset()).setMetadata(other.getMetadata())
                         .build();
                 partitions.add(lag.complete(
                         context,
@@ -278,6 +253,7 @@ final class ConsumerGroupOperations {
                 shards.of(request.getName()),
                 coordinator -> {
                     outside.check(request.getName());
+access.checkKeptRecords(context, "DeleteConsumerGroup", Action.ACTION_DELETE, request.getName(), coordinator);
                     return coordinator
                             .delete(request.getName())
                             .thenApply(ok -> DeleteConsumerGroupResponse.newBuilder()

@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.v1.CreateConsumerGroupRequest;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Bounds;
@@ -13,9 +14,9 @@ import java.util.regex.Pattern;
 
 /** Validates requests about consumer groups, and fills in defaults. */
 final class ConsumerGroupRequests {
-    private static final Pattern GROUP = Pattern.compile("[a-zA-Z0-9._-]{1,100}");
+    
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{0,249}\\*?");
-    private static final int NAME_LENGTH_MAX = 100;
+    
     private static final int TOPICS_MAX = 100;
     private static final int PARTITIONS_MAX = 100_000;
     private static final long SESSION_MS_DEFAULT = 10_000;
@@ -24,16 +25,8 @@ final class ConsumerGroupRequests {
 
     private ConsumerGroupRequests() {}
 
-    static void checkGroup(String name) {
-        if (!GROUP.matcher(name).matches()) {
-            throw Refusal.invalid("use a consumer group name with 1 to 100 of the characters a-z A-Z 0-9 . _ - : '"
-                    + name + "' is invalid");
-        }
-    }
-
     static void check(HeartbeatRequest request) {
-        checkGroup(request.getGroup());
-        checkMember(request.getMemberId());
+        GroupNames.checkMember(request.getGroup(), request.getMemberId());
         if (request.getTopicsCount() < 1 || request.getTopicsCount() > TOPICS_MAX) {
             throw Refusal.invalid("subscribe to 1 to " + TOPICS_MAX + " topics or prefixes");
         }
@@ -43,24 +36,16 @@ final class ConsumerGroupRequests {
                         "subscribe to topics by name, or by prefix with a * at the end: '" + topic + "' is neither");
             }
         }
-        if (request.getInstanceId().length() > NAME_LENGTH_MAX
-                || request.getRack().length() > NAME_LENGTH_MAX) {
-            throw Refusal.invalid("use an instance id and a rack of at most " + NAME_LENGTH_MAX + " characters");
-        }
+        GroupNames.checkPlace(request.getInstanceId(), request.getRack());
         if (request.getOwnedCount() > PARTITIONS_MAX) {
             throw Refusal.invalid("report at most " + PARTITIONS_MAX + " owned partitions");
         }
     }
 
-    static void checkMember(String id) {
-        if (id.isEmpty() || id.length() > NAME_LENGTH_MAX) {
-            throw Refusal.invalid("use a random member id of 1 to " + NAME_LENGTH_MAX + " characters");
-        }
-    }
+    
 
     static void check(CommitOffsetsRequest request) {
-        checkGroup(request.getGroup());
-        checkMember(request.getMemberId());
+        GroupNames.checkMember(request.getGroup(), request.getMemberId());
         if (request.getOffsetsCount() > PARTITIONS_MAX) {
             throw Refusal.invalid("commit at most " + PARTITIONS_MAX + " offsets at once");
         }
@@ -71,6 +56,7 @@ final class ConsumerGroupRequests {
 
     static void check(SeekConsumerGroupRequest request) {
         for (SeekTarget target : request.getTargetsList()) {
+GroupNames.checkMetadata(target.getMetadata());
             if (target.getTo().getAtCase() == Start.AtCase.AT_NOT_SET) {
                 throw Refusal.invalid("set the new position: an offset, a time, earliest or latest");
             }

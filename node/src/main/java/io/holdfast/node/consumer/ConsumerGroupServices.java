@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
@@ -11,22 +12,25 @@ import java.util.stream.Stream;
 /** Adds the services of consumer groups, and expires members of the groups that this node leads. */
 public final class ConsumerGroupServices implements AutoCloseable {
     private final ConsumerGroupTicker ticker;
-    private final GroupOffsets offsets;
+    private final GroupExpiry expiry;
+private final GroupOffsets offsets;
     private final CoordinatedGroups coordinated;
 
     public ConsumerGroupServices(NodeContext node) {
+GroupAccess access = new GroupAccess(node);
         ClusterState state = node.state();
         OutsideMembers outside = new OutsideMembers();
         LocalShards local = new LocalShards(state, outside);
         GroupShards shards = new GroupShards(state, node.metadata());
         ShardLeaders leaders = new ShardLeaders(shards, local, node.forwarder());
-        offsets = new GroupOffsets(state, shards, local, leaders);
-        coordinated = new CoordinatedGroups(state, shards, local, leaders, outside);
+        offsets = new GroupOffsets(state, shards, local, leaders, access);
+        coordinated = new CoordinatedGroups(state, shards, local, leaders, outside, access);
         GroupLag lag = new GroupLag(state, local, node.forwarder());
         node.api().addInternal(new ConsumerGroupNodeOperations(shards, local).service());
-        node.api().add(new ConsumerGroupOperations(node, shards, local, leaders, outside, lag).service());
+        node.api().add(new ConsumerGroupOperations(node, shards, local, leaders, outside, lag, access).service());
         ticker = new ConsumerGroupTicker(state, node.executor(), node.timer());
-        MetricRegistry registry = node.metrics().registry();
+        expiry = new GroupExpiry(node, shards, local, outside);
+MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.consumer.members", (Gauge<Integer>) () -> led(state)
                 .mapToInt(shard -> shard.coordinator().views().members())
                 .sum());
@@ -53,6 +57,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
 
     @Override
     public void close() {
-        ticker.close();
+        expiry.close();
+ticker.close();
     }
 }

@@ -1,5 +1,9 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.internal.v1.MeasureLagResponse;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Start;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
@@ -32,21 +36,19 @@ final class GroupSeek {
 
     /** Completes with the new offsets, or with those that a seek would set. */
     CompletableFuture<List<SoughtOffset>> run(RequestContext context, SeekConsumerGroupRequest request) {
-        return leaders.describe(context, request.getName())
-                .thenCompose(known -> plan(context, known, request))
-                .thenCompose(plan -> request.getPlanOnly() || plan.isEmpty()
-                        ? CompletableFuture.completedFuture(plan)
-                        : leaders.seek(context, request.getName(), command(plan))
-                                .thenApply(ok -> plan));
+        return leaders.describe(context, request.getName()).thenCompose(known -> plan(context, known, request))
+.thenCompose(plan -> {
+List<SoughtOffset> sought = plan.stream().map(Step::sought).toList();
+return request.getPlanOnly() || plan.isEmpty() ? CompletableFuture.completedFuture(sought) : leaders.seek(context, request.getName(), command(plan)).thenApply(ok -> sought);
+});
     }
 
-    private CompletableFuture<List<SoughtOffset>> plan(
+    private record Step(SoughtOffset sought, String metadata) {}
+
+private CompletableFuture<List<Step>> plan(
             RequestContext context, DescribeInShardResponse known, SeekConsumerGroupRequest request) {
-        Map<TopicPartition, Long> committed = new HashMap<>();
-        known.getDescription().getPartitionsList().stream()
-                .filter(ConsumerGroupPartition::hasCommitted)
-                .forEach(partition -> committed.put(partition.getPartition(), partition.getCommitted()));
-        List<CompletableFuture<SoughtOffset>> plan = new ArrayList<>();
+        Map<GroupOffsets.Place, GroupOffsets.Committed> committed = GroupOffsets.committed(known);
+        List<CompletableFuture<Step>> plan = new ArrayList<>();
         for (SeekTarget target : request.getTargetsList()) {
             TopicRow topic = state.topic(target.getTopic());
             int first = target.hasPartition() ? target.getPartition() : 0;
@@ -58,23 +60,31 @@ final class GroupSeek {
                         .setPartition(p)
                         .build();
                 plan.add(lag.measure(context, partition, target.getTo(), true).thenApply(facts -> {
-                    SoughtOffset.Builder one =
+                    checkInLog(partition, target.getTo(), facts);
+SoughtOffset.Builder one =
                             SoughtOffset.newBuilder().setPartition(partition).setTo(facts.getOffset());
-                    Long before = committed.get(partition);
-                    return (before == null ? one : one.setFrom(before)).build();
+                    GroupOffsets.Committed before = committed.get(new GroupOffsets.Place(partition.getTopicId(), partition.getPartition()));
+return new Step((before == null ? one : one.setFrom(before.offset())).build(), target.getMetadata());
                 }));
             }
         }
         return GrpcFutures.all(plan);
     }
 
-    private static ConsumerGroupSeek command(List<SoughtOffset> plan) {
+    private static void checkInLog(TopicPartition partition, Start to, MeasureLagResponse log) {
+if (to.hasOffset() && (to.getOffset() < log.getLogStartOffset() || to.getOffset() > log.getEnd())) {
+throw Refusal.of(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, "choose an offset between " + log.getLogStartOffset() + " and " + log.getEnd() + " for " + partition.getTopic() + "/" + partition.getPartition() + ", not " + to.getOffset());
+}
+}
+
+private static ConsumerGroupSeek command(List<Step> plan) {
         ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
-        for (SoughtOffset one : plan) {
+        for (Step step : plan) {
+SoughtOffset one = step.sought();
             seek.addOffsets(OffsetRow.newBuilder()
                     .setTopicId(one.getPartition().getTopicId())
                     .setPartition(one.getPartition().getPartition())
-                    .setOffset(one.getTo()));
+                    .setOffset(one.getTo()).setMetadata(step.metadata()));
         }
         return seek.build();
     }

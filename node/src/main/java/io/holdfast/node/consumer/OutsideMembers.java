@@ -16,9 +16,11 @@ final class OutsideMembers {
         hasMembers = members;
     }
 
-    /** @throws Refusal if the group has such members */
+    boolean areIn(String group) { return hasMembers.test(group); }
+
+/** @throws Refusal if the group has such members */
     void check(String group) {
-        if (hasMembers.test(group)) {
+        if (areIn(group)) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
                     "stop the members of consumer group '" + group

@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import java.util.Collections;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.CreateGroupCommand;
 import io.holdfast.internal.v1.DeleteGroupCommand;
@@ -109,10 +110,20 @@ final class QueueGroupDirectory {
                 ? CompletableFuture.completedFuture(null)
                 : ends.apply(context, topic)
                         .thenAccept(
-                                found -> create.setTopicId(topic.getTopicId()).addAllEnds(found));
+                                found -> {
+if (start.hasOffset() && state.image().groups().get(topic.getName(), create.getName()) == null) { checkStart(start.getOffset(), found); }
+create.setTopicId(topic.getTopicId()).addAllEnds(found);
+});
     }
 
-    /**
+    private static void checkStart(long offset, List<Long> ends) {
+long end = Collections.min(ends);
+if (offset > end) {
+throw Refusal.of(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, "start the group at an offset of at most " + end + ", not " + offset + ": partition " + ends.indexOf(end) + " ends there");
+}
+}
+
+/**
      * Changes the settings that the request names. Writes them only if the group has not changed since it was read; otherwise starts again.
      * Two updates of different settings therefore do not revert each other.
      */

@@ -8,6 +8,7 @@ import static io.holdfast.v1.Action.ACTION_DESCRIBE;
 import static io.holdfast.v1.Action.ACTION_OPERATE;
 import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
+import io.holdfast.v1.UpdateQueueGroupRequest;
 import io.grpc.MethodDescriptor;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Action;
@@ -98,14 +99,14 @@ final class AccessTable {
                 QueueGroupServiceGrpc.getCreateQueueGroupMethod(),
                 AccessTable.<CreateQueueGroupRequest>topic(ACTION_CONSUME, one -> one.getTopic())
                         .and(group(ACTION_CREATE, one -> one.getName())));
-        put(QueueGroupServiceGrpc.getUpdateQueueGroupMethod(), group(ACTION_ALTER, one -> one.getName()));
+        put(QueueGroupServiceGrpc.getUpdateQueueGroupMethod(), AccessTable::update);
         // The groups are those that the caller may see. Whether the topic exists is only for those who may see it.
         put(
                 QueueGroupServiceGrpc.getListQueueGroupsMethod(),
                 one -> one.getTopic().isEmpty() ? List.of() : List.of(Need.topic(ACTION_DESCRIBE, one.getTopic())));
         put(QueueGroupServiceGrpc.getDescribeQueueGroupMethod(), group(ACTION_DESCRIBE, one -> one.getName()));
-        put(QueueGroupServiceGrpc.getDeleteQueueGroupMethod(), group(ACTION_DELETE, one -> one.getName()));
-        put(QueueGroupServiceGrpc.getSeekQueueGroupMethod(), group(ACTION_ALTER, one -> one.getName()));
+        put(QueueGroupServiceGrpc.getDeleteQueueGroupMethod(), one -> moving(ACTION_DELETE, one.getTopic(), one.getName()));
+        put(QueueGroupServiceGrpc.getSeekQueueGroupMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getExplainRecordMethod(),
                 AccessTable.<ExplainRecordRequest>topic(
@@ -117,10 +118,11 @@ final class AccessTable {
                 AccessTable.<PeekQueueGroupRequest>topic(ACTION_CONSUME, one -> one.getTopic())
                         .and(group(ACTION_DESCRIBE, one -> one.getName())));
         put(QueueGroupServiceGrpc.getPlanQueueGroupPurgeMethod(), group(ACTION_DESCRIBE, one -> one.getName()));
-        put(QueueGroupServiceGrpc.getPurgeQueueGroupMethod(), group(ACTION_ALTER, one -> one.getName()));
-        put(QueueGroupServiceGrpc.getDecideParkedRecordsMethod(), group(ACTION_ALTER, one -> one.getName()));
+        put(QueueGroupServiceGrpc.getPurgeQueueGroupMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
+        put(QueueGroupServiceGrpc.getDecideParkedRecordsMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
 
-        put(ConsumerGroupServiceGrpc.getCreateConsumerGroupMethod(), group(ACTION_CREATE, one -> one.getName()));
+        // GroupAccess adds the topics of commits, and those that depend on the state of a group.
+put(ConsumerGroupServiceGrpc.getCreateConsumerGroupMethod(), group(ACTION_CREATE, one -> one.getName()));
         put(ConsumerGroupServiceGrpc.getHeartbeatMethod(), AccessTable::heartbeat);
         put(ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), group(ACTION_CONSUME, one -> one.getGroup()));
         put(ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), group(ACTION_CONSUME, one -> one.getGroup()));
@@ -180,7 +182,16 @@ final class AccessTable {
         return (Rule<Q>) rule;
     }
 
-    /** A topic can delete records that all its groups have read. */
+    /** A topic can delete records that all its groups have settled, so only those who may read them move a group. */
+private static List<Need> moving(Action action, String topic, String group) { return List.of(Need.group(action, group), Need.topic(ACTION_CONSUME, topic)); }
+
+/** A new start moves a group in the partitions in which it has not begun. */
+private static List<Need> update(UpdateQueueGroupRequest request) {
+return request.getUpdateMask().getPathsList().stream().anyMatch(path -> path.startsWith("start") || path.equals("*"))
+? moving(ACTION_ALTER, request.getTopic(), request.getName()) : List.of(Need.group(ACTION_ALTER, request.getName()));
+}
+
+/** A topic can delete records that all its groups have read. */
     private static List<Need> soughtTopics(SeekConsumerGroupRequest request) {
         return request.getTargetsList().stream()
                 .map(target -> Need.topic(ACTION_CONSUME, target.getTopic()))

@@ -119,8 +119,8 @@ final class KafkaCalls {
         this.groups = groups;
         this.members = new KafkaMembers(node, coordinated);
         this.groupViews = new KafkaGroupViews(node, groups, members, coordinated, permissions);
-        this.shareGroups = new KafkaShareGroups(node, stored, permissions);
-        this.shareOffsets = new KafkaShareOffsets(node, operations, shareGroups);
+        this.shareGroups = new KafkaShareGroups(node, stored, coordinated.access(), permissions);
+        this.shareOffsets = new KafkaShareOffsets(node, operations, shareGroups, coordinated.access());
         this.groupAdmin = new KafkaGroupAdmin(node, operations, groups, shareGroups, coordinated, stored);
         this.offsets = new KafkaOffsets(node, stored, groups, coordinated, members);
     }

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.v1.ConsumerGroupOuterClass;
 import com.google.common.reflect.ClassPath;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -87,4 +88,11 @@ class RouteTest {
             assertThat(poll.match(Route.Parts.of(other))).as(other).isNull();
         }
     }
+
+@Test
+void shouldTakeAnyNameFromAPath() {
+Route describe = Route.of(ConsumerGroupOuterClass.getDescriptor().findServiceByName("ConsumerGroupService").findMethodByName("DescribeConsumerGroup")).get(0);
+
+assertThat(describe.match(Route.Parts.of("/v1/consumerGroups/a+b%2Fc%3Ad%20%25%C3%BC"))).containsEntry("name", "a+b/c:d %ü");
+}
 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import java.util.Set;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -121,7 +122,7 @@ final class ClassicGroup {
                     Joined.failed(KafkaErrors.INCONSISTENT_GROUP_PROTOCOL, said.memberId()));
         }
         ClassicMember earlier = replaceInstance(said);
-        if (earlier != null && phase == Phase.STABLE && saysTheSame(earlier.said, said)) {
+        if (earlier != null && phase == Phase.STABLE && wantsTheSame(earlier.said, said)) {
             return CompletableFuture.completedFuture(resume(earlier, said, nowNanos));
         }
         ClassicMember member = members.get(said.memberId());
@@ -200,7 +201,23 @@ final class ClassicGroup {
                                         .anyMatch(mine -> mine.name().equals(known.name()))));
     }
 
-    private static boolean saysTheSame(Joining before, Joining now) {
+    /**
+ * Whether a restarted process can keep its assignment. The bytes of its metadata do not tell: they also have the partitions and the
+ * generation that the process knew. Only consumers have metadata with a known meaning.
+ */
+private boolean wantsTheSame(Joining before, Joining now) {
+if (!before.protocolType().equals(now.protocolType()) || now.protocols().stream().noneMatch(one -> one.name().equals(protocol))) { return false; }
+if (!now.protocolType().equals(KafkaGroupAdmin.CONSUMER)) { return true; }
+Set<String> topics = now.topics();
+return topics == null ? saysTheSame(before, now) : topics.equals(before.topics()) && before.protocols().get(0).name().equals(now.protocols().get(0).name());
+}
+
+/** Whether a member subscribes to a topic, or may do so because its subscription is not known. */
+boolean mayRead(String topic) {
+return members.values().stream().map(one -> one.said.topics()).anyMatch(topics -> topics == null || topics.contains(topic));
+}
+
+private static boolean saysTheSame(Joining before, Joining now) {
         if (before.protocols().size() != now.protocols().size()) {
             return false;
         }

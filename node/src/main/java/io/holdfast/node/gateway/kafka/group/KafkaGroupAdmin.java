@@ -101,8 +101,7 @@ public final class KafkaGroupAdmin {
             return new ListGroupsResponseData()
                     .setGroups(all.values().stream()
                             .filter(one -> matches(states, one.groupState()) && matches(types, one.groupType()))
-                            .filter(one -> node.access()
-                                    .maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, one.groupId()))
+                            .filter(one -> groups.access().maySeeGroup(context, one.groupId()))
                             .toList());
         });
     }
@@ -138,16 +137,7 @@ public final class KafkaGroupAdmin {
 
     private CompletableFuture<DeletableGroupResult> delete(RequestContext context, String group) {
         DeletableGroupResult result = new DeletableGroupResult().setGroupId(group);
-        if (members.view(group) != null) {
-            try {
-                operations
-                        .guard()
-                        .check(context, "DeleteConsumerGroup", List.of(Need.group(Action.ACTION_DELETE, group)));
-            } catch (Refusal e) {
-                return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.ofGroupAdmin(e)));
-            }
-            return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.NON_EMPTY_GROUP));
-        }
+        
         return operations
                 .call(
                         context,
@@ -165,7 +155,8 @@ public final class KafkaGroupAdmin {
                 })
                 .handle((ok, failure) -> {
                     short error = failure == null ? KafkaErrors.NONE : KafkaErrors.ofGroupAdmin(failure);
-                    boolean isNothingStored = error == KafkaErrors.NONE || error == KafkaErrors.GROUP_ID_NOT_FOUND;
+                    if (error == KafkaErrors.GROUP_ID_NOT_FOUND && members.view(group) != null) { return result.setErrorCode(KafkaErrors.NON_EMPTY_GROUP); }
+boolean isNothingStored = error == KafkaErrors.NONE || error == KafkaErrors.GROUP_ID_NOT_FOUND;
                     return isNothingStored && members.forgetEmpty(group) ? result : result.setErrorCode(error);
                 });
     }
@@ -186,7 +177,7 @@ public final class KafkaGroupAdmin {
         String group = request.groupId();
         CompletableFuture<DescribeConsumerGroupResponse> known;
         try {
-            operations.guard().check(context, "OffsetDelete", List.of(Need.group(Action.ACTION_ALTER, group)));
+            groups.access().checkDeleteOffsets(context, group);
             known = groups.describe(context, group);
         } catch (RuntimeException e) {
             known = CompletableFuture.failedFuture(e);
@@ -194,16 +185,16 @@ public final class KafkaGroupAdmin {
         return known.thenCompose(found -> {
                     List<Place> places = new ArrayList<>();
                     OffsetDeleteResponseData response = new OffsetDeleteResponseData();
-                    boolean hasClassicMembers = members.view(group) != null;
+                    
                     for (OffsetDeleteRequestTopic topic : request.topics()) {
-                        boolean isRead = hasClassicMembers
+                        boolean isRead = members.isRead(group, topic.name())
                                 || (found.getMembersCount() > 0
                                         && found.getGroup().getTopicsList().contains(topic.name()));
                         response.topics().add(deleteOffsets(context, topic, isRead, places));
                     }
                     return places.isEmpty()
                             ? CompletableFuture.completedFuture(response)
-                            : offsets.forget(group, places).thenApply(ok -> response);
+                            : offsets.forget(context, group, places).thenApply(ok -> response);
                 })
                 .exceptionally(
                         failure -> new OffsetDeleteResponseData().setErrorCode(KafkaErrors.ofGroupAdmin(failure)));
@@ -212,9 +203,8 @@ public final class KafkaGroupAdmin {
     private OffsetDeleteResponseTopic deleteOffsets(
             RequestContext context, OffsetDeleteRequestTopic topic, boolean isRead, List<Place> places) {
         OffsetDeleteResponseTopic answers = new OffsetDeleteResponseTopic().setName(topic.name());
-        boolean maySee =
-                node.access().permits(context, "OffsetDelete", Need.topic(Action.ACTION_DESCRIBE, topic.name()));
-        TopicRow row = maySee ? node.state().image().topic(topic.name()) : null;
+        boolean mayRead = groups.access().permitsRead(context, "OffsetDelete", topic.name());
+        TopicRow row = mayRead ? node.state().image().topic(topic.name()) : null;
         for (OffsetDeleteRequestPartition partition : topic.partitions()) {
             int index = partition.partitionIndex();
             boolean exists = row != null && index >= 0 && index < row.getAssignmentsCount();
@@ -225,7 +215,7 @@ public final class KafkaGroupAdmin {
                     .add(new OffsetDeleteResponsePartition()
                             .setPartitionIndex(index)
                             .setErrorCode(
-                                    !maySee
+                                    !mayRead
                                             ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED
                                             : !exists
                                                     ? KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION

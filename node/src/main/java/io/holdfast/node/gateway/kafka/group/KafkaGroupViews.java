@@ -42,7 +42,7 @@ public final class KafkaGroupViews {
     /** From this version on, a group that does not exist is an error. */
     private static final short SAYS_NOT_FOUND = 6;
 
-    private final NodeContext node;
+    
     private final KafkaGroups classic;
     private final KafkaMembers members;
     private final CoordinatedGroups groups;
@@ -55,7 +55,7 @@ public final class KafkaGroupViews {
             KafkaMembers members,
             CoordinatedGroups groups,
             KafkaPermissions permissions) {
-        this.node = node;
+        
         this.classic = classic;
         this.members = members;
         this.groups = groups;
@@ -64,7 +64,7 @@ public final class KafkaGroupViews {
     }
 
     private boolean maySee(RequestContext context, String group) {
-        return node.access().permits(context, "DescribeConsumerGroup", Need.group(Action.ACTION_DESCRIBE, group));
+        return groups.access().permitsDescribe(context, "DescribeConsumerGroup", group);
     }
 
     private static boolean isNotFound(Throwable failure) {

@@ -1,5 +1,7 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import io.holdfast.node.consumer.GroupNames;
+import io.holdfast.consensus.Refusal;
 import com.google.common.net.HostAndPort;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.consumer.CoordinatedGroups;
@@ -139,14 +141,19 @@ public final class KafkaGroups implements AutoCloseable {
         return group == null || group.isEmpty() ? null : group.view();
     }
 
-    /** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
-    short refusal(RequestContext context, String call, String group) {
-        return node.access().permits(context, call, Need.group(Action.ACTION_CONSUME, group))
-                ? KafkaErrors.NONE
-                : KafkaErrors.GROUP_AUTHORIZATION_FAILED;
-    }
+    /** Whether a member of a group may subscribe to a topic. */
+synchronized boolean isRead(String name, String topic) {
+ClassicGroup group = groups.get(name);
+return group != null && group.mayRead(topic);
+}
 
-    public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
+/** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
+    short refusal(RequestContext context, String call, String group) {
+if (!coordinated.access().permitsMember(context, call, group)) { return KafkaErrors.GROUP_AUTHORIZATION_FAILED; }
+try { GroupNames.checkGroup(group); return KafkaErrors.NONE; } catch (Refusal e) { return KafkaErrors.INVALID_GROUP_ID; }
+}
+
+public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
             RequestContext context, FindCoordinatorRequestData request, short version) {
         List<String> keys = version >= SEVERAL_KEYS ? request.coordinatorKeys() : List.of(request.key());
         List<CompletableFuture<Coordinator>> found = keys.stream()
@@ -186,9 +193,7 @@ public final class KafkaGroups implements AutoCloseable {
     public CompletableFuture<JoinGroupResponseData> join(
             RequestContext context, JoinGroupRequestData request, short version, String clientId) {
         String memberId = request.memberId();
-        if (request.groupId().isEmpty()) {
-            return CompletableFuture.completedFuture(failed(KafkaErrors.INVALID_GROUP_ID, memberId, version));
-        }
+        
         short refusal = refusal(context, "Heartbeat", request.groupId());
         if (refusal == KafkaErrors.NONE && request.sessionTimeoutMs() > SESSION_MS_MAX) {
             refusal = KafkaErrors.INVALID_SESSION_TIMEOUT;
@@ -311,7 +316,10 @@ public final class KafkaGroups implements AutoCloseable {
         if (refusal != KafkaErrors.NONE) {
             return response.setErrorCode(refusal);
         }
-        if (version < SEVERAL_MEMBERS) {
+        if (!offsets.isCoordinatedHere(request.groupId())) { // clients look for the coordinator only after an error of the whole request
+return response.setErrorCode(KafkaErrors.NOT_COORDINATOR);
+}
+if (version < SEVERAL_MEMBERS) {
             response.setErrorCode(leave(request.groupId(), request.memberId(), null));
         } else {
             request.members()

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import io.holdfast.node.consumer.GroupNames;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.util.Durations;
@@ -132,10 +133,10 @@ public final class KafkaMembers {
         }
         CompletableFuture<ConsumerGroupHeartbeatResponseData> answer;
         try {
-            check(request.groupId(), member, request.instanceId(), request.rackId());
-            node.access().check(context, "Heartbeat", Need.group(Action.ACTION_CONSUME, request.groupId()));
+            GroupNames.checkMember(request.groupId(), member);
+groups.access().checkMember(context, "Heartbeat", request.groupId());
             answer = request.memberEpoch() < 0
-                    ? leave(request, member)
+                    ? leave(context, request, member)
                     : stay(context, request, new Name(request.groupId(), member), clientId);
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
@@ -144,17 +145,6 @@ public final class KafkaMembers {
                 .setMemberId(member)
                 .setErrorCode(code(failure))
                 .setErrorMessage(KafkaErrors.message(failure)));
-    }
-
-    private static void check(String group, @Nullable String... names) {
-        if (group.isEmpty() || group.length() > NAME_CHARACTERS_MAX) {
-            throw Refusal.invalid("use a group id of 1 to " + NAME_CHARACTERS_MAX + " characters");
-        }
-        for (String name : names) {
-            if (name != null && name.length() > NAME_CHARACTERS_MAX) {
-                throw Refusal.invalid("use names of at most " + NAME_CHARACTERS_MAX + " characters");
-            }
-        }
     }
 
     private static short code(Throwable failure) {
@@ -167,10 +157,9 @@ public final class KafkaMembers {
         };
     }
 
-    private CompletableFuture<ConsumerGroupHeartbeatResponseData> leave(
-            ConsumerGroupHeartbeatRequestData request, String member) {
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> leave(RequestContext context, ConsumerGroupHeartbeatRequestData request, String member) {
         members.invalidate(new Name(request.groupId(), member));
-        return groups.leave(request.groupId(), member, request.memberEpoch() == LEAVES_FOR_A_WHILE)
+        return groups.leave(context, request.groupId(), member, request.memberEpoch() == LEAVES_FOR_A_WHILE)
                 .thenApply(ok -> new ConsumerGroupHeartbeatResponseData()
                         .setMemberId(member)
                         .setMemberEpoch(request.memberEpoch() == LEAVES_FOR_A_WHILE ? LEAVES_FOR_A_WHILE : LEAVES));
@@ -185,8 +174,7 @@ public final class KafkaMembers {
                     .setErrorCode(KafkaErrors.NOT_COORDINATOR));
         }
         if (!said.topics.stream()
-                .allMatch(topic ->
-                        node.access().permits(context, "Heartbeat", Need.topic(Action.ACTION_CONSUME, topic)))) {
+                .allMatch(topic -> groups.access().permitsRead(context, "Heartbeat", topic))) {
             return CompletableFuture.completedFuture(new ConsumerGroupHeartbeatResponseData()
                     .setMemberId(name.member)
                     .setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
@@ -257,9 +245,9 @@ public final class KafkaMembers {
         Set<String> topics = new TreeSet<>(said.topics);
         if (said.pattern != null) {
             for (TopicRow topic : node.state().image().topics().values()) {
-                Need need = Need.topic(Action.ACTION_CONSUME, topic.getName());
+                
                 if (!SystemTopics.isSystem(topic.getName())
-                        && node.access().may(context.principal(), need)
+                        && groups.access().mayRead(context, topic.getName())
                         && said.pattern.matches(topic.getName())) {
                     topics.add(topic.getName());
                 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import io.holdfast.node.consumer.GroupNames;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.CoordinatedGroups;
@@ -38,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /** The committed offsets of the groups of Kafka's consumers: those of the consumer groups of the same names. Any thread. */
 public final class KafkaOffsets {
     private static final short SEVERAL_GROUPS = 8;
-    /** As in Kafka. */
-    private static final int METADATA_LENGTH_MAX = 4096;
+    /** Before this version, a response has no error of its own: only its partitions have. */
+private static final short ERROR_OF_GROUP = 2;
 
     private final NodeContext node;
     private final GroupOffsets offsets;
@@ -80,7 +81,7 @@ public final class KafkaOffsets {
                         && check(one) == KafkaErrors.NONE) {
                     committed.put(
                             new Place(row.getTopicId(), one.partitionIndex()),
-                            new Committed(one.committedOffset(), metadata(one)));
+                            new Committed(one.committedOffset(), metadata(one), one.committedLeaderEpoch()));
                 }
             }
         }
@@ -94,15 +95,13 @@ public final class KafkaOffsets {
             return CompletableFuture.completedFuture(all(committed, refusal));
         }
         return (known.isEmpty()
-                        ? offsets.commit(request.groupId(), committed).thenApply(ok -> all(committed, KafkaErrors.NONE))
-                        : writeOfMember(request, committed))
+                        ? offsets.commit(context, request.groupId(), committed).thenApply(ok -> all(committed, KafkaErrors.NONE))
+                        : writeOfMember(context, request, committed))
                 .exceptionally(failure -> all(committed, KafkaErrors.ofGroup(failure)));
     }
 
     private static short check(OffsetCommitRequestPartition asked) {
-        return metadata(asked).length() > METADATA_LENGTH_MAX
-                ? KafkaErrors.OFFSET_METADATA_TOO_LARGE
-                : KafkaErrors.NONE;
+        try { GroupNames.checkMetadata(metadata(asked)); return KafkaErrors.NONE; } catch (Refusal e) { return KafkaErrors.OFFSET_METADATA_TOO_LARGE; }
     }
 
     private static String metadata(OffsetCommitRequestPartition asked) {
@@ -115,8 +114,7 @@ public final class KafkaOffsets {
         return errors;
     }
 
-    private CompletableFuture<Map<Place, Short>> writeOfMember(
-            OffsetCommitRequestData request, Map<Place, Committed> committed) {
+    private CompletableFuture<Map<Place, Short>> writeOfMember(RequestContext context, OffsetCommitRequestData request, Map<Place, Committed> committed) {
         String group = request.groupId();
         String member = request.memberId();
         Map<Place, Short> errors = all(committed, KafkaErrors.NONE);
@@ -133,7 +131,7 @@ public final class KafkaOffsets {
             return CompletableFuture.completedFuture(errors);
         }
         return coordinated
-                .commit(group, member, request.generationIdOrMemberEpoch(), counting)
+                .commit(context, group, member, request.generationIdOrMemberEpoch(), counting)
                 .thenApply(results -> {
                     results.forEach((place, isCommitted) ->
                             errors.put(place, isCommitted ? KafkaErrors.NONE : KafkaErrors.STALE_MEMBER_EPOCH));
@@ -141,23 +139,14 @@ public final class KafkaOffsets {
                 });
     }
 
-    /** Committed offsets decide which records a topic may delete, so only those who may read the records commit them. */
-    private boolean mayRead(RequestContext context, String topic) {
-        return node.access().may(context.principal(), Need.topic(Action.ACTION_CONSUME, topic));
-    }
+    private boolean mayRead(RequestContext context, String topic) { return coordinated.access().mayRead(context, topic); }
 
-    private @Nullable TopicRow visible(RequestContext context, String topic) {
-        return node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic)
-                ? node.state().image().topic(topic)
-                : null;
-    }
-
-    private OffsetCommitResponseData committed(
+private OffsetCommitResponseData committed(
             RequestContext context, OffsetCommitRequestData request, Map<Place, Short> errors) {
         OffsetCommitResponseData response = new OffsetCommitResponseData();
         for (OffsetCommitRequestTopic topic : request.topics()) {
             boolean mayRead =
-                    node.access().permits(context, "CommitOffsets", Need.topic(Action.ACTION_CONSUME, topic.name()));
+                    coordinated.access().permitsRead(context, "CommitOffsets", topic.name());
             TopicRow row = node.state().image().topic(topic.name());
             OffsetCommitResponseTopic answers = new OffsetCommitResponseTopic().setName(topic.name());
             response.topics().add(answers);
@@ -196,8 +185,7 @@ public final class KafkaOffsets {
                                         .setName(one.name())
                                         .setPartitionIndexes(one.partitionIndexes()))
                                 .toList());
-        return fetch(context, only)
-                .thenApply(found -> new OffsetFetchResponseData()
+        return fetch(context, only).thenApply(found -> version < ERROR_OF_GROUP ? withErrorInPartitions(only, found) : found).thenApply(found -> new OffsetFetchResponseData()
                         .setErrorCode(found.errorCode())
                         .setTopics(found.topics().stream()
                                 .map(topic -> new OffsetFetchResponseTopic()
@@ -206,24 +194,24 @@ public final class KafkaOffsets {
                                                 .map(one -> new OffsetFetchResponsePartition()
                                                         .setPartitionIndex(one.partitionIndex())
                                                         .setCommittedOffset(one.committedOffset())
-                                                        .setMetadata(one.metadata()))
+                                                        .setCommittedLeaderEpoch(one.committedLeaderEpoch()).setErrorCode(one.errorCode()).setMetadata(one.metadata()))
                                                 .toList()))
                                 .toList()));
     }
 
-    private CompletableFuture<OffsetFetchResponseGroup> fetch(RequestContext context, OffsetFetchRequestGroup request) {
-        OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
-        CompletableFuture<Map<Place, Committed>> committed;
-        try {
-            short refusal = groups.refusal(context, "DescribeConsumerGroup", request.groupId());
-            if (refusal != KafkaErrors.NONE) {
-                return CompletableFuture.completedFuture(response.setErrorCode(refusal));
-            }
-            committed = offsets.committed(context, request.groupId());
-        } catch (Refusal e) {
-            committed = CompletableFuture.failedFuture(e);
-        }
-        return committed.handle((known, failure) -> {
+    /** Without an error, a client would conclude that there is no committed offset, and skip records. */
+private static OffsetFetchResponseGroup withErrorInPartitions(OffsetFetchRequestGroup request, OffsetFetchResponseGroup found) {
+return found.errorCode() == KafkaErrors.NONE || request.topics() == null ? found
+: new OffsetFetchResponseGroup().setTopics(request.topics().stream().map(topic -> failed(topic, found.errorCode())).toList());
+}
+
+private static OffsetFetchResponseTopics failed(OffsetFetchRequestData.OffsetFetchRequestTopics topic, short error) {
+return new OffsetFetchResponseTopics().setName(topic.name()).setPartitions(topic.partitionIndexes().stream().map(one -> partition(one, null).setErrorCode(error)).toList());
+}
+
+private CompletableFuture<OffsetFetchResponseGroup> fetch(RequestContext context, OffsetFetchRequestGroup request) {
+OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
+return offsets.committed(context, request.groupId()).handle((known, failure) -> {
             if (failure != null) {
                 return response.setErrorCode(KafkaErrors.ofGroup(failure));
             }
@@ -231,7 +219,7 @@ public final class KafkaOffsets {
                 Map<Long, OffsetFetchResponseTopics> topics = new HashMap<>();
                 known.forEach((place, offset) -> {
                     TopicRow row = node.state().image().topic(place.topicId());
-                    if (row != null && visible(context, row.getName()) != null) {
+                    if (row != null && coordinated.access().maySeeTopic(context, row.getName())) {
                         topics.computeIfAbsent(
                                         place.topicId(), id -> new OffsetFetchResponseTopics().setName(row.getName()))
                                 .partitions()
@@ -241,7 +229,11 @@ public final class KafkaOffsets {
                 return response.setTopics(new ArrayList<>(topics.values()));
             }
             request.topics().forEach(topic -> {
-                TopicRow row = visible(context, topic.name());
+                if (!coordinated.access().permitsPosition(context, "DescribeConsumerGroup", topic.name())) {
+response.topics().add(failed(topic, KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
+return;
+}
+TopicRow row = node.state().image().topic(topic.name());
                 long id = row == null ? 0 : row.getTopicId();
                 response.topics()
                         .add(new OffsetFetchResponseTopics()
@@ -258,7 +250,7 @@ public final class KafkaOffsets {
     private static OffsetFetchResponsePartitions partition(int partition, @Nullable Committed committed) {
         return new OffsetFetchResponsePartitions()
                 .setPartitionIndex(partition)
-                .setCommittedOffset(committed == null ? -1 : committed.offset())
+                .setCommittedOffset(committed == null ? -1 : committed.offset()).setCommittedLeaderEpoch(committed == null ? -1 : committed.leaderEpoch())
                 .setMetadata(committed == null ? "" : committed.metadata());
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.share;
 
+import io.holdfast.node.consumer.GroupAccess;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.Refusal;
@@ -53,6 +54,7 @@ public final class KafkaShareGroups {
 
     private final NodeContext node;
     private final GroupOffsets offsets;
+private final GroupAccess access;
     private final KafkaTopicIds ids;
     private final KafkaPermissions permissions;
     private final Cache<Name, Said> members = CacheBuilder.newBuilder()
@@ -76,7 +78,8 @@ public final class KafkaShareGroups {
             Map<Long, Integer> partitions,
             int epoch) {}
 
-    public KafkaShareGroups(NodeContext node, GroupOffsets offsets, KafkaPermissions permissions) {
+    public KafkaShareGroups(NodeContext node, GroupOffsets offsets, GroupAccess access, KafkaPermissions permissions) {
+this.access = access;
         this.node = node;
         this.offsets = offsets;
         this.ids = new KafkaTopicIds(node.state());
@@ -87,13 +90,13 @@ public final class KafkaShareGroups {
             RequestContext context, ShareGroupHeartbeatRequestData request, String clientId) {
         ShareGroupHeartbeatResponseData response =
                 new ShareGroupHeartbeatResponseData().setMemberId(request.memberId());
-        if (!node.access().permits(context, "Poll", Need.group(Action.ACTION_CONSUME, request.groupId()))) {
+        if (!access.permitsMember(context, "Poll", request.groupId())) {
             return response.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED);
         }
         if (request.subscribedTopicNames() != null
                 && !request.subscribedTopicNames().stream()
                         .allMatch(topic ->
-                                node.access().permits(context, "Poll", Need.topic(Action.ACTION_CONSUME, topic)))) {
+                                access.permitsRead(context, "Poll", topic))) {
             return response.setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
         }
         List<String> subscribed = request.subscribedTopicNames();
@@ -111,7 +114,7 @@ public final class KafkaShareGroups {
                 GroupConfigs.checkName(topic, request.groupId());
             }
         } catch (Refusal e) {
-            return response.setErrorCode(KafkaErrors.INVALID_REQUEST).setErrorMessage(e.message());
+            return response.setErrorCode(KafkaErrors.INVALID_REQUEST).setErrorMessage(KafkaErrors.message(e));
         }
         Name name = new Name(request.groupId(), request.memberId());
         if (request.memberEpoch() == LEAVES) {
@@ -182,7 +185,7 @@ public final class KafkaShareGroups {
 
     private DescribedGroup describe(RequestContext context, String group, boolean operations) {
         DescribedGroup described = new DescribedGroup().setGroupId(group);
-        if (!node.access().permits(context, "DescribeQueueGroup", Need.group(Action.ACTION_DESCRIBE, group))) {
+        if (!access.permitsDescribe(context, "DescribeQueueGroup", group)) {
             return described.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED);
         }
         if (!isCoordinatedHere(group)) {

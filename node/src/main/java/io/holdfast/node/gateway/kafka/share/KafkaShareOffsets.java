@@ -1,5 +1,7 @@
 package io.holdfast.node.gateway.kafka.share;
 
+import io.holdfast.v1.ItemError;
+import io.holdfast.node.consumer.GroupAccess;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -41,9 +43,11 @@ public final class KafkaShareOffsets {
     private final NodeContext node;
     private final GatewayOperations operations;
     private final KafkaShareGroups groups;
-    private final KafkaTopicIds ids;
+    private final GroupAccess access;
+private final KafkaTopicIds ids;
 
-    public KafkaShareOffsets(NodeContext node, GatewayOperations operations, KafkaShareGroups groups) {
+    public KafkaShareOffsets(NodeContext node, GatewayOperations operations, KafkaShareGroups groups, GroupAccess access) {
+this.access = access;
         this.node = node;
         this.operations = operations;
         this.groups = groups;
@@ -52,7 +56,7 @@ public final class KafkaShareOffsets {
 
     private Uuid id(RequestContext context, String topic) {
         TopicRow row = node.state().image().topic(topic);
-        return row != null && node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic)
+        return row != null && access.maySeeTopic(context, topic)
                 ? ids.of(row)
                 : Uuid.ZERO_UUID;
     }
@@ -80,7 +84,7 @@ public final class KafkaShareOffsets {
                         .toList())
                 .handle((found, failure) -> failure == null
                         ? group.setTopics(new ArrayList<>(found))
-                        : group.setErrorCode(KafkaErrors.ofGroupAdmin(failure))
+                        : group.setErrorCode(KafkaErrors.ofGroupItem(failure))
                                 .setErrorMessage(KafkaErrors.message(failure)));
     }
 
@@ -140,9 +144,11 @@ public final class KafkaShareOffsets {
                         .call(context, QueueGroupServiceGrpc.getSeekQueueGroupMethod(), seek)
                         .handle((ok, failure) -> {
                             if (failure != null) {
-                                answer.setErrorCode(KafkaErrors.ofGroupAdmin(failure))
-                                        .setErrorMessage(KafkaErrors.message(failure));
-                            }
+                                answer.setErrorCode(code(context, topic.topicName(), failure)).setErrorMessage(KafkaErrors.message(failure));
+} else if (ok.getPartitions(0).hasError()) {
+ItemError error = ok.getPartitions(0).getError();
+answer.setErrorCode(KafkaErrors.ofGroupItem(error.getReason(), error.getOutcome())).setErrorMessage(error.getMessage());
+}
                             return null;
                         }));
             }
@@ -172,7 +178,13 @@ public final class KafkaShareOffsets {
                                 .build())
                 .handle((ok, failure) -> failure == null
                         ? answer
-                        : answer.setErrorCode(KafkaErrors.ofGroupAdmin(failure))
+                        : answer.setErrorCode(code(context, topic, failure))
                                 .setErrorMessage(KafkaErrors.message(failure)));
     }
+
+/** Says which of the two permissions is missing. */
+private short code(RequestContext context, String topic, Throwable failure) {
+short code = KafkaErrors.ofGroupItem(failure);
+return code == KafkaErrors.GROUP_AUTHORIZATION_FAILED && !access.mayRead(context, topic) ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED : code;
+}
 }

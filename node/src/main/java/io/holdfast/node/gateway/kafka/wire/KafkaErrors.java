@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.wire;
 
+import com.google.common.base.Ascii;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.RecordBatch;
@@ -62,15 +63,18 @@ public final class KafkaErrors {
     private static final short NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20;
     private static final short OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
     private static final short INVALID_PRODUCER_EPOCH = 47;
-    private static final short KAFKA_STORAGE_ERROR = 56;
+    static final short KAFKA_STORAGE_ERROR = 56;
     private static final short UNKNOWN_PRODUCER_ID = 59;
     private static final short INVALID_RECORD = 87;
 
-    private KafkaErrors() {}
+    private static final int MESSAGE_CHARACTERS_MAX = 4_000;
+
+private KafkaErrors() {}
 
     /** The text that goes with a code. */
     public static String message(Throwable failure) {
-        return Errors.refusal(failure).message();
+        // A message can repeat a name from the request, and a longer text cannot be encoded.
+return Ascii.truncate(Errors.refusal(failure).message(), MESSAGE_CHARACTERS_MAX, "...");
     }
 
     /** For calls about the cluster, and for those that operators make about groups. */
@@ -79,7 +83,22 @@ public final class KafkaErrors {
         return code == TOPIC_AUTHORIZATION_FAILED ? CLUSTER_AUTHORIZATION_FAILED : code;
     }
 
-    /** For what operators do with a group. */
+    /** For a topic or partition in what operators do with a group. */
+public static short ofGroupItem(Throwable failure) {
+Refusal refusal = Errors.refusal(failure);
+return ofGroupItem(refusal.reason(), refusal.outcome());
+}
+
+public static short ofGroupItem(ErrorReason reason, WriteOutcome outcome) {
+short code = of(reason, outcome);
+return switch (code) {
+case GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, UNKNOWN_TOPIC_OR_PARTITION, OFFSET_OUT_OF_RANGE, INVALID_REQUEST -> code;
+case TOPIC_AUTHORIZATION_FAILED -> GROUP_AUTHORIZATION_FAILED;
+default -> NOT_COORDINATOR;
+};
+}
+
+/** For what operators do with a group. */
     public static short ofGroupAdmin(Throwable failure) {
         short code = of(failure);
         return switch (code) {
