@@ -27,7 +27,7 @@ public final class ConsumerGroupAdmin {
     /**
      * Creates a group.
      *
-     * @param name 1 to 100 characters of a-z A-Z 0-9 . _ -
+     * @param name any text of 1 to 32,767 bytes
      * @throws HoldfastException GROUP_EXISTS if there is a group with this name
      */
     public ConsumerGroup create(String name, ConsumerGroupConfig config) {
@@ -65,7 +65,11 @@ public final class ConsumerGroupAdmin {
                 ConsumerGroupServiceGrpc::newBlockingStub, service -> service.describeConsumerGroup(request)));
     }
 
-    /** Sets committed offsets. Members that own the partitions continue from there. */
+    /**
+ * Sets committed offsets. Members that own the partitions continue from there.
+ *
+ * @throws HoldfastException OFFSET_OUT_OF_RANGE if an offset is outside of its log. No offset is set then
+ */
     public List<SeekResult> seek(String name, Collection<SeekTarget> targets) {
         return seek(name, targets, false);
     }

@@ -34,6 +34,7 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
      * @param producedPerSecond average of the last minute
      * @param drain time until the lag is 0 at these rates; null if the lag does not shrink
      * @param error why the partition cannot be described now; null if it can
+     * @param metadata text that a client stored with the committed offset; empty for none
      */
     public record Partition(
             TopicPartition partition,
@@ -48,5 +49,10 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
             double consumedPerSecond,
             double producedPerSecond,
             @Nullable Duration drain,
-            @Nullable HoldfastException error) {}
+            @Nullable HoldfastException error, String metadata) {
+/** A partition without metadata. */
+public Partition(TopicPartition partition, String member, long ownershipEpoch, String nextMember, @Nullable Long committed, long logStartOffset, long end, long lag, @Nullable Duration lagTime, double consumedPerSecond, double producedPerSecond, @Nullable Duration drain, @Nullable HoldfastException error) {
+this(partition, member, ownershipEpoch, nextMember, committed, logStartOffset, end, lag, lagTime, consumedPerSecond, producedPerSecond, drain, error, "");
+}
+}
 }

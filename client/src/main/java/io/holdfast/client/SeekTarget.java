@@ -6,5 +6,9 @@ import org.jspecify.annotations.Nullable;
  * New position of a consumer group.
  *
  * @param partition null for all partitions of the topic
+ * @param metadata text to store with the offset, as Kafka's clients do; at most 4,096 characters
  */
-public record SeekTarget(String topic, @Nullable Integer partition, Position to) {}
+public record SeekTarget(String topic, @Nullable Integer partition, Position to, String metadata) {
+/** A position without metadata. */
+public SeekTarget(String topic, @Nullable Integer partition, Position to) { this(topic, partition, to, ""); }
+}

@@ -107,8 +107,10 @@ final class RestoreRun {
             groups.restoreConsumerGroups(ends);
         }
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
-            client.topics().update(choice.newName(topic.name()), config(topic));
-        }
+            String name = choice.newName(topic.name());
+if (groups.allowsSettings(name, config(topic))) { client.topics().update(name, config(topic)); }
+}
+groups.checkComplete();
     }
 
     /** Older backups do not store this. There, the name of the topic tells. */

@@ -47,7 +47,7 @@ public final class ConsumerGroupCommand implements Runnable {
                     + " its first member joins.")
     int create(
             @Mixin ConnectOptions connect,
-            @Parameters(paramLabel = "GROUP", description = "Name: 1 to 100 characters of a-z A-Z 0-9 . _ -")
+            @Parameters(paramLabel = "GROUP", description = "Name: any text.")
                     String name,
             @Option(
                             names = "--start",
