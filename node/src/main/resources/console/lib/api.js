@@ -71,6 +71,10 @@ function queryText(query) {
 export const get = (where, query, signal) => call('GET', where, { query, signal });
 export const post = (where, body = {}) => call('POST', where, { body });
 
+/** The name goes into the body, because a path cannot hold every name, such as `..`. */
+export const describeGroup = (name, signal) =>
+  call('POST', '/v1/consumerGroups:describe', { body: { name }, signal: AbortSignal.any([signal, AbortSignal.timeout(READ_MS_MAX)]) });
+
 /**
  * All pages of a list.
  * @param {string} field name of the list in the answer

@@ -127,7 +127,7 @@ function idle(backlogs, consumerGroups) {
   const found = backlogs.filter((one) => one.kind === 'CONSUMER' && Number(one.records) > 0 && without.has(one.group));
   const advice = 'Start the consumers. If nobody needs the group, delete it.';
   return each(found, (one) => one.group, (one) => ({
-    text: `Consumer group ${one.group} has no members, and is ${counted(one.records, 'record')} of ${one.topic} behind.`, advice, link: `#/groups/${one.group}`,
+    text: `Consumer group ${one.group} has no members, and is ${counted(one.records, 'record')} of ${one.topic} behind.`, advice, link: `#/groups/${encodeURIComponent(one.group)}`,
   }), (number, all) => ({ text: `${number} consumer groups have no members, and are behind: ${all}.`, advice, link: '#/groups' }));
 }
 

@@ -1,5 +1,5 @@
 import { allowed } from '../lib/access.js';
-import { call, get, path, post } from '../lib/api.js';
+import { describeGroup, post } from '../lib/api.js';
 import { holdfast } from '../lib/command.js';
 import { ask } from '../lib/dialog.js';
 import { count, counted, duration, perSecond, seconds } from '../lib/format.js';
@@ -14,7 +14,7 @@ export default function open(page) {
   let may = {};
 
   const reload = page.every(3, async (signal) => {
-    state = await get(path`/v1/consumerGroups/${name}`, {}, signal);
+    state = await describeGroup(name, signal);
   });
   allowed({ alter: ['ALTER', 'GROUP', name], remove: ['DELETE', 'GROUP', name] })
     .then((answer) => { may = answer; page.draw(); }, () => {});
@@ -73,7 +73,7 @@ const memberColumns = [
 function seek(name, partitions, done) {
   const topics = [...new Set(partitions.map((one) => one.partition.topic))];
   const send = ({ topic, to }, planOnly) =>
-    post(path`/v1/consumerGroups/${name}:seek`, { targets: [{ topic, to: position(to) }], planOnly });
+    post('/v1/consumerGroups:seek', { name, targets: [{ topic, to: position(to) }], planOnly });
   ask({
     title: `Move ${name}`,
     fields: html`
@@ -99,7 +99,7 @@ function remove(name) {
     action: 'Delete',
     isDangerous: true,
     run: async () => {
-      await call('DELETE', path`/v1/consumerGroups/${name}`);
+      await post('/v1/consumerGroups:delete', { name });
       location.hash = '#/groups';
     },
   });

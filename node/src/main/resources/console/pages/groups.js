@@ -21,7 +21,7 @@ export default function open(page) {
 
   const behind = (group) => backlogs.get(group.name) ?? { records: 0, seconds: 0 };
   const columns = [
-    { head: 'Group', cell: (group) => html`<a href="#/groups/${group.name}"><strong>${group.name}</strong></a>` },
+    { head: 'Group', cell: (group) => html`<a href="#/groups/${encodeURIComponent(group.name)}"><strong>${group.name}</strong></a>` },
     { head: 'Members', number: true, value: (group) => group.members, cell: (group) => (group.members === 0 && behind(group).records > 0 ? badge('none', 'warn') : count(group.members)) },
     { head: 'Behind', number: true, hint: 'Records that the group has not finished', value: (group) => behind(group).records, cell: (group) => count(behind(group).records) },
     { head: 'Time behind', number: true, hint: 'Since the first record was written that the group has not finished', value: (group) => behind(group).seconds, cell: (group) => (behind(group).seconds > 0 ? duration(behind(group).seconds) : '–') },

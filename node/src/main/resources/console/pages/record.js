@@ -1,4 +1,4 @@
-import { get, list, path } from '../lib/api.js';
+import { describeGroup, get, list, path } from '../lib/api.js';
 import { command, holdfast } from '../lib/command.js';
 import { counted, minus, time, words } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
@@ -23,7 +23,7 @@ export default function open(page) {
     const backlogs = await list('/v1/backlogs', 'backlogs', { topic }, signal);
     const readers = backlogs.filter((one) => one.kind === 'CONSUMER');
     positions = await Promise.all(readers.map(async ({ group }) => {
-      const { partitions } = await get(path`/v1/consumerGroups/${group}`, {}, signal);
+      const { partitions } = await describeGroup(group, signal);
       return { group, ...partitions.find((one) => one.partition.topic === topic && one.partition.partition === Number(partition)) };
     }));
   });
@@ -69,7 +69,7 @@ function position({ group, committed, memberId }, offset) {
   const left = minus(offset, committed ?? 0);
   const isDone = committed !== undefined && left < 0;
   return html`<section class="explanation">
-    <h3><a href="#/groups/${group}">${group}</a> ${isDone ? badge('finished', 'good') : badge('not finished')}</h3>
+    <h3><a href="#/groups/${encodeURIComponent(group)}">${group}</a> ${isDone ? badge('finished', 'good') : badge('not finished')}</h3>
     <p>${isDone ? 'The group has processed the record.' : html`${left > 0 ? `The group processes ${counted(left, 'record')} of the partition before it.` : 'It is the next record of the partition.'}
       ${memberId ? `The partition belongs to ${memberId}.` : 'The partition has no member now.'}`}</p>
   </section>`;

@@ -90,7 +90,7 @@ function size(state, config) {
 const groupColumns = [
   {
     head: 'Group',
-    cell: (one) => html`<a href=${one.kind === 'QUEUE' ? `#/queues/${one.topic}/${one.group}` : `#/groups/${one.group}`}>${one.group}</a>
+    cell: (one) => html`<a href=${one.kind === 'QUEUE' ? `#/queues/${one.topic}/${one.group}` : `#/groups/${encodeURIComponent(one.group)}`}>${one.group}</a>
       ${badge(one.kind === 'QUEUE' ? 'queue' : 'consumers')}`,
   },
   { head: 'Not finished', number: true, cell: (one) => counted(one.records, 'record') },
