@@ -242,7 +242,7 @@ class ConsumerGroupsIT extends HealthyCluster {
     @Test
     void shouldTakePartitionsOnlyFromThoseWhoLetGo() {
         client.topics().create("handed", 4, 3);
-publish("handed", 0, 200);
+        publish("handed", 0, 200);
         ThinMember first = new ThinMember("handing", "first", "", "handed");
         first.beat();
         TestCluster.await("all four", PATIENCE, () -> first.beat().getAssignedCount() == 4);
@@ -505,7 +505,8 @@ publish("handed", 0, 200);
                 .build();
         ConsumerGroupServiceBlockingStub stub = ThinMember.stub();
 
-        assertThatThrownBy(() -> stub.heartbeat(good.toBuilder().setGroup("g".repeat(40_000)).build()))
+        assertThatThrownBy(() -> stub.heartbeat(
+                        good.toBuilder().setGroup("g".repeat(40_000)).build()))
                 .hasMessageContaining("use a consumer group name");
         assertThatThrownBy(() -> stub.heartbeat(good.toBuilder().setMemberId("").build()))
                 .hasMessageContaining("member id");

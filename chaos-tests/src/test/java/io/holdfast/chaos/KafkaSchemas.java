@@ -1,64 +1,83 @@
 package io.holdfast.chaos;
 
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
-import java.util.TreeMap;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Writes requests and reads responses of any version, with only the fields that Kafka's schema of that version has. */
 final class KafkaSchemas {
-private KafkaSchemas() {}
+    private KafkaSchemas() {}
 
-/**
- * A request with one element in each list, except for lists of what to forget.
- *
- * @param values by the name of a field. The key "" has the value of other texts. Other numbers are 0
- */
-static Struct request(Schema schema, Map<String, Object> values) {
-Struct struct = new Struct(schema);
-for (BoundField field : schema.fields()) { struct.set(field, value(field.def.name, field.def.type, values)); }
-return struct;
-}
+    /**
+     * A request with one element in each list, except for lists of what to forget.
+     *
+     * @param values by the name of a field. The key "" has the value of other texts. Other numbers are 0
+     */
+    static Struct request(Schema schema, Map<String, Object> values) {
+        Struct struct = new Struct(schema);
+        for (BoundField field : schema.fields()) {
+            struct.set(field, value(field.def.name, field.def.type, values));
+        }
+        return struct;
+    }
 
-private static Object value(String name, Type type, Map<String, Object> values) {
-if (type instanceof TaggedFields) { return new TreeMap<>(); }
-if (type instanceof Schema nested) { return request(nested, values); }
-if (type.isArray()) { return name.startsWith("forgotten") ? new Object[0] : new Object[] {value(name, type.arrayElementType().orElseThrow(), values)}; }
-if (type.toString().endsWith("STRING")) { return values.getOrDefault(name, type.isNullable() && !name.equals("name") ? null : values.get("")); }
-if (type.toString().endsWith("RECORDS")) { return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])); }
-Number number = values.get(name) instanceof Number given ? given : 0;
-return switch (type.toString()) {
-case "BOOLEAN" -> false;
-case "INT8" -> number.byteValue();
-case "INT16" -> number.shortValue();
-case "INT32" -> number.intValue();
-case "INT64" -> number.longValue();
-case "FLOAT64" -> number.doubleValue();
-case "UUID" -> values.get("topic_id");
-default -> ByteBuffer.allocate(0);
-};
-}
+    private static Object value(String name, Type type, Map<String, Object> values) {
+        if (type instanceof TaggedFields) {
+            return new TreeMap<>();
+        }
+        if (type instanceof Schema nested) {
+            return request(nested, values);
+        }
+        if (type.isArray()) {
+            return name.startsWith("forgotten")
+                    ? new Object[0]
+                    : new Object[] {value(name, type.arrayElementType().orElseThrow(), values)};
+        }
+        if (type.toString().endsWith("STRING")) {
+            return values.getOrDefault(name, type.isNullable() && !name.equals("name") ? null : values.get(""));
+        }
+        if (type.toString().endsWith("RECORDS")) {
+            return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+        }
+        Number number = values.get(name) instanceof Number given ? given : 0;
+        return switch (type.toString()) {
+            case "BOOLEAN" -> false;
+            case "INT8" -> number.byteValue();
+            case "INT16" -> number.shortValue();
+            case "INT32" -> number.intValue();
+            case "INT64" -> number.longValue();
+            case "FLOAT64" -> number.doubleValue();
+            case "UUID" -> values.get("topic_id");
+            default -> ByteBuffer.allocate(0);
+        };
+    }
 
-/** The error codes at any depth of a response. */
-static Set<Short> errors(Object value) {
-Set<Short> errors = new TreeSet<>();
-if (value instanceof Object[] list) {
-for (Object element : list) { errors.addAll(errors(element)); }
-} else if (value instanceof Struct struct) {
-for (BoundField field : struct.schema().fields()) {
-if (field.def.name.endsWith("error_code") && struct.get(field) instanceof Short code && code != 0) { errors.add(code); }
-else { errors.addAll(errors(struct.get(field))); }
-}
-}
-return errors;
-}
+    /** The error codes at any depth of a response. */
+    static Set<Short> errors(Object value) {
+        Set<Short> errors = new TreeSet<>();
+        if (value instanceof Object[] list) {
+            for (Object element : list) {
+                errors.addAll(errors(element));
+            }
+        } else if (value instanceof Struct struct) {
+            for (BoundField field : struct.schema().fields()) {
+                if (field.def.name.endsWith("error_code") && struct.get(field) instanceof Short code && code != 0) {
+                    errors.add(code);
+                } else {
+                    errors.addAll(errors(struct.get(field)));
+                }
+            }
+        }
+        return errors;
+    }
 }

@@ -3,17 +3,10 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.zip.CRC32C;
-import java.io.IOException;
-import io.holdfast.client.ConsumerGroupDescription;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.client.ConsumerGroupConfig;
-import io.holdfast.client.SeekTarget;
-import io.holdfast.client.TopicPartition;
-import io.holdfast.client.TopicConfig;
-import java.util.stream.Stream;
-import java.nio.file.Files;
+import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
@@ -24,12 +17,19 @@ import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.SeekTarget;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.node.Node;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,45 +112,69 @@ class ResumedRestoreTest {
     }
 
     @Test
-void shouldRestoreAllGroupsButOneThatIsRefused() throws Exception {
-List<String> names = List.of("a", "billing:orders", "eu/mail 100% ü+*", "..", "z".repeat(5_000));
-Path folder = directory.resolve("backups");
-try (Node node = OneNode.start(directory.resolve("data"), HOST); HoldfastClient client = HoldfastClient.connect(node.address())) {
-client.topics().create("t", TopicConfig.builder().partitions(1).replicas(1).retainFor(Duration.ofDays(7)).build());
-try (Producer producer = client.newProducer()) { List.of("a", "b", "c").forEach(value -> producer.send(record(value))); }
-for (String name : names) {
-client.consumerGroups().create(name, ConsumerGroupConfig.builder().build());
-client.consumerGroups().seek(name, List.of(new SeekTarget("t", 0, Position.offset(name.equals("..") ? 0 : 2), name.equals("a") ? "REFUSED" : "note")));
-}
-client.topics().trim(TopicPartition.of("t", 0), 1);
-CommandRun.output("backup", "create", folder.toString(), "-a", node.address());
-names.forEach(client.consumerGroups()::delete);
-client.topics().delete("t");
-replaceInBackup(folder, "REFUSED", "x".repeat(5_000));
+    void shouldRestoreAllGroupsButOneThatIsRefused() throws Exception {
+        List<String> names = List.of("a", "billing:orders", "eu/mail 100% ü+*", "..", "z".repeat(5_000));
+        Path folder = directory.resolve("backups");
+        try (Node node = OneNode.start(directory.resolve("data"), HOST);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            client.topics()
+                    .create(
+                            "t",
+                            TopicConfig.builder()
+                                    .partitions(1)
+                                    .replicas(1)
+                                    .retainFor(Duration.ofDays(7))
+                                    .build());
+            try (Producer producer = client.newProducer()) {
+                List.of("a", "b", "c").forEach(value -> producer.send(record(value)));
+            }
+            for (String name : names) {
+                client.consumerGroups()
+                        .create(name, ConsumerGroupConfig.builder().build());
+                client.consumerGroups()
+                        .seek(
+                                name,
+                                List.of(new SeekTarget(
+                                        "t",
+                                        0,
+                                        Position.offset(name.equals("..") ? 0 : 2),
+                                        name.equals("a") ? "REFUSED" : "note")));
+            }
+            client.topics().trim(TopicPartition.of("t", 0), 1);
+            CommandRun.output("backup", "create", folder.toString(), "-a", node.address());
+            names.forEach(client.consumerGroups()::delete);
+            client.topics().delete("t");
+            replaceInBackup(folder, "REFUSED", "x".repeat(5_000));
 
-assertThat(CommandRun.of("backup", "restore", folder.toString(), "-a", node.address()).err()).contains("consumer group a: store at most");
+            assertThat(CommandRun.of("backup", "restore", folder.toString(), "-a", node.address())
+                            .err())
+                    .contains("consumer group a: store at most");
 
-assertThat(client.topics().get("t").config().retainFor()).isEqualTo(Duration.ofDays(7));
-for (String name : names.subList(1, names.size())) {
-ConsumerGroupDescription.Partition restored = client.consumerGroups().describe(name).partitions().get(0);
-assertThat(restored.committed()).isEqualTo(name.equals("..") ? 1 : 2);
-assertThat(restored.metadata()).isEqualTo("note");
-}
-}
-}
+            assertThat(client.topics().get("t").config().retainFor()).isEqualTo(Duration.ofDays(7));
+            for (String name : names.subList(1, names.size())) {
+                ConsumerGroupDescription.Partition restored =
+                        client.consumerGroups().describe(name).partitions().get(0);
+                assertThat(restored.committed()).isEqualTo(name.equals("..") ? 1 : 2);
+                assertThat(restored.metadata()).isEqualTo("note");
+            }
+        }
+    }
 
-private static void replaceInBackup(Path folder, String text, String by) throws IOException {
-try (Stream<Path> files = Files.list(folder.resolve("backups"))) {
-Path file = files.filter(one -> one.toString().endsWith(".json")).findFirst().orElseThrow();
-ObjectMapper json = new ObjectMapper();
-ObjectNode sealed = (ObjectNode) json.readTree(Files.readString(file).replace(text, by));
-CRC32C crc = new CRC32C();
-crc.update(json.writeValueAsBytes(sealed.get("backup")));
-Files.write(file, json.writeValueAsBytes(sealed.put("crc32c", (int) crc.getValue())));
-}
-}
+    private static void replaceInBackup(Path folder, String text, String by) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve("backups"))) {
+            Path file = files.filter(one -> one.toString().endsWith(".json"))
+                    .findFirst()
+                    .orElseThrow();
+            ObjectMapper json = new ObjectMapper();
+            ObjectNode sealed =
+                    (ObjectNode) json.readTree(Files.readString(file).replace(text, by));
+            CRC32C crc = new CRC32C();
+            crc.update(json.writeValueAsBytes(sealed.get("backup")));
+            Files.write(file, json.writeValueAsBytes(sealed.put("crc32c", (int) crc.getValue())));
+        }
+    }
 
-private static ProducerRecord record(String value) {
+    private static ProducerRecord record(String value) {
         return ProducerRecord.of("t", null, value.getBytes(UTF_8));
     }
 

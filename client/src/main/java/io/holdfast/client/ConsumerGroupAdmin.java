@@ -66,10 +66,10 @@ public final class ConsumerGroupAdmin {
     }
 
     /**
- * Sets committed offsets. Members that own the partitions continue from there.
- *
- * @throws HoldfastException OFFSET_OUT_OF_RANGE if an offset is outside of its log. No offset is set then
- */
+     * Sets committed offsets. Members that own the partitions continue from there.
+     *
+     * @throws HoldfastException OFFSET_OUT_OF_RANGE if an offset is outside of its log. No offset is set then
+     */
     public List<SeekResult> seek(String name, Collection<SeekTarget> targets) {
         return seek(name, targets, false);
     }

@@ -49,10 +49,38 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
             double consumedPerSecond,
             double producedPerSecond,
             @Nullable Duration drain,
-            @Nullable HoldfastException error, String metadata) {
-/** A partition without metadata. */
-public Partition(TopicPartition partition, String member, long ownershipEpoch, String nextMember, @Nullable Long committed, long logStartOffset, long end, long lag, @Nullable Duration lagTime, double consumedPerSecond, double producedPerSecond, @Nullable Duration drain, @Nullable HoldfastException error) {
-this(partition, member, ownershipEpoch, nextMember, committed, logStartOffset, end, lag, lagTime, consumedPerSecond, producedPerSecond, drain, error, "");
-}
-}
+            @Nullable HoldfastException error,
+            String metadata) {
+        /** A partition without metadata. */
+        public Partition(
+                TopicPartition partition,
+                String member,
+                long ownershipEpoch,
+                String nextMember,
+                @Nullable Long committed,
+                long logStartOffset,
+                long end,
+                long lag,
+                @Nullable Duration lagTime,
+                double consumedPerSecond,
+                double producedPerSecond,
+                @Nullable Duration drain,
+                @Nullable HoldfastException error) {
+            this(
+                    partition,
+                    member,
+                    ownershipEpoch,
+                    nextMember,
+                    committed,
+                    logStartOffset,
+                    end,
+                    lag,
+                    lagTime,
+                    consumedPerSecond,
+                    producedPerSecond,
+                    drain,
+                    error,
+                    "");
+        }
+    }
 }

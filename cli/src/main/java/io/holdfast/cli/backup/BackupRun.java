@@ -195,7 +195,10 @@ final class BackupRun {
                 Long offset = partition.committed();
                 if (offset != null) {
                     committed.add(new Committed(
-                            partition.partition().topic(), partition.partition().partition(), offset, partition.metadata()));
+                            partition.partition().topic(),
+                            partition.partition().partition(),
+                            offset,
+                            partition.metadata()));
                 }
             }
             parts.add(new ConsumerGroupPart(group.name(), settings(group.config()), committed));

@@ -1,13 +1,6 @@
 package io.holdfast.cli.backup;
 
 import io.holdfast.cli.Output;
-import io.holdfast.client.SettledRetention;
-import io.holdfast.client.TopicConfig;
-import io.holdfast.client.HoldfastException;
-import java.util.Objects;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.io.IOException;
 import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
@@ -16,15 +9,22 @@ import io.holdfast.cli.declare.ConfigText;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SeekTarget;
+import io.holdfast.client.SettledRetention;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -41,9 +41,9 @@ final class GroupRestore {
 
     private final HoldfastClient client;
     private final RestoreChoice choice;
-private final List<String> failures = new ArrayList<>();
-/** The topics of the groups that have failed. */
-private final Set<String> incomplete = new HashSet<>();
+    private final List<String> failures = new ArrayList<>();
+    /** The topics of the groups that have failed. */
+    private final Set<String> incomplete = new HashSet<>();
 
     GroupRestore(HoldfastClient client, RestoreChoice choice) {
         this.client = client;
@@ -55,20 +55,27 @@ private final Set<String> incomplete = new HashSet<>();
         String name = choice.newName(topic.name());
         for (QueueGroupPart group : choice.groups().queueGroups()) {
             if (group.topic().equals(topic.name())) {
-                attempt("queue group " + group.name() + " of topic " + name, List.of(name), () -> restore(group, name, ends.getOrDefault(name, List.of()), choice.positions() != null));
+                attempt(
+                        "queue group " + group.name() + " of topic " + name,
+                        List.of(name),
+                        () -> restore(group, name, ends.getOrDefault(name, List.of()), choice.positions() != null));
             }
         }
     }
 
     private void attempt(String group, List<String> topics, Runnable restore) {
-try { restore.run(); } catch (HoldfastException e) {
-if (e.isRetryable()) { throw e; } // the cluster is not available, so each further group would wait as long
-failures.add(group + ": " + e.getMessage());
-incomplete.addAll(topics);
-}
-}
+        try {
+            restore.run();
+        } catch (HoldfastException e) {
+            if (e.isRetryable()) {
+                throw e;
+            } // the cluster is not available, so each further group would wait as long
+            failures.add(group + ": " + e.getMessage());
+            incomplete.addAll(topics);
+        }
+    }
 
-/** Restores a group, which is paused until its positions are set. */
+    /** Restores a group, which is paused until its positions are set. */
     private void restore(QueueGroupPart group, String topic, List<Long> ends, boolean withPositions) {
         QueueGroupConfig config =
                 ConfigText.merge(group.settings(), QueueGroupConfig.builder().build(), topic);
@@ -81,8 +88,16 @@ incomplete.addAll(topics);
         }
         if (!withPositions) {
             long end = ends.stream().min(Long::compare).orElse(0L);
-boolean startsLater = config.start() instanceof Position.Offset start && start.offset() > end;
-client.queueGroups().create(topic, group.name(), startsLater ? config.toBuilder().start(Position.offset(end)).build() : config);
+            boolean startsLater = config.start() instanceof Position.Offset start && start.offset() > end;
+            client.queueGroups()
+                    .create(
+                            topic,
+                            group.name(),
+                            startsLater
+                                    ? config.toBuilder()
+                                            .start(Position.offset(end))
+                                            .build()
+                                    : config);
             return;
         }
         if (present == null) {
@@ -108,49 +123,80 @@ client.queueGroups().create(topic, group.name(), startsLater ? config.toBuilder(
     void restoreConsumerGroups(Map<String, List<Long>> ends) {
         Set<String> present =
                 client.consumerGroups().list().stream().map(ConsumerGroup::name).collect(Collectors.toSet());
-Map<String, List<Long>> starts = new HashMap<>();
-for (ConsumerGroupPart group : choice.groups().consumerGroups()) {
-if (group.name().isEmpty()) { // version 0.1 listed such a group until its next restart
-Output.error("left out the consumer group without a name: no cluster can store it");
-continue;
-}
-List<String> topics = group.committed().stream().map(one -> choice.newName(one.topic())).toList();
-attempt("consumer group " + group.name(), topics, () -> restore(group, present.contains(group.name()), starts, ends));
-}
-}
+        Map<String, List<Long>> starts = new HashMap<>();
+        for (ConsumerGroupPart group : choice.groups().consumerGroups()) {
+            if (group.name().isEmpty()) { // version 0.1 listed such a group until its next restart
+                Output.error("left out the consumer group without a name: no cluster can store it");
+                continue;
+            }
+            List<String> topics = group.committed().stream()
+                    .map(one -> choice.newName(one.topic()))
+                    .toList();
+            attempt(
+                    "consumer group " + group.name(),
+                    topics,
+                    () -> restore(group, present.contains(group.name()), starts, ends));
+        }
+    }
 
-/** @param starts first offsets of the topics that were needed so far */
-private void restore(ConsumerGroupPart group, boolean isPresent, Map<String, List<Long>> starts, Map<String, List<Long>> ends) {
-if (!isPresent) {
-client.consumerGroups().create(group.name(), ConfigText.merge(group.settings(), ConsumerGroupConfig.builder().build(), group.name()));
-}
-// A group that was restored before may have been used since.
-Set<TopicPartition> done = !isPresent ? Set.of() : client.consumerGroups().describe(group.name()).partitions().stream().filter(one -> one.committed() != null)
-.map(one -> TopicPartition.of(one.partition().topic(), one.partition().partition())).collect(Collectors.toSet());
-List<SeekTarget> targets = new ArrayList<>();
-for (Committed one : choice.positions() == null ? List.<Committed>of() : group.committed()) {
-String topic = choice.newName(one.topic());
-List<Long> ofTopic = ends.get(topic);
-if (ofTopic != null && one.partition() < ofTopic.size() && !done.contains(TopicPartition.of(topic, one.partition()))) {
-long start = starts.computeIfAbsent(topic, name -> client.topics().offsets(name, Position.earliest())).get(one.partition());
-long offset = Math.max(start, Math.min(one.offset(), ofTopic.get(one.partition())));
-targets.add(new SeekTarget(topic, one.partition(), Position.offset(offset), Objects.requireNonNullElse(one.metadata(), "")));
-}
-}
-if (!targets.isEmpty()) { client.consumerGroups().seek(group.name(), targets); }
-}
+    /** @param starts first offsets of the topics that were needed so far */
+    private void restore(
+            ConsumerGroupPart group, boolean isPresent, Map<String, List<Long>> starts, Map<String, List<Long>> ends) {
+        if (!isPresent) {
+            client.consumerGroups()
+                    .create(
+                            group.name(),
+                            ConfigText.merge(
+                                    group.settings(),
+                                    ConsumerGroupConfig.builder().build(),
+                                    group.name()));
+        }
+        // A group that was restored before may have been used since.
+        Set<TopicPartition> done = !isPresent
+                ? Set.of()
+                : client.consumerGroups().describe(group.name()).partitions().stream()
+                        .filter(one -> one.committed() != null)
+                        .map(one -> TopicPartition.of(
+                                one.partition().topic(), one.partition().partition()))
+                        .collect(Collectors.toSet());
+        List<SeekTarget> targets = new ArrayList<>();
+        for (Committed one : choice.positions() == null ? List.<Committed>of() : group.committed()) {
+            String topic = choice.newName(one.topic());
+            List<Long> ofTopic = ends.get(topic);
+            if (ofTopic != null
+                    && one.partition() < ofTopic.size()
+                    && !done.contains(TopicPartition.of(topic, one.partition()))) {
+                long start = starts.computeIfAbsent(
+                                topic, name -> client.topics().offsets(name, Position.earliest()))
+                        .get(one.partition());
+                long offset = Math.max(start, Math.min(one.offset(), ofTopic.get(one.partition())));
+                targets.add(new SeekTarget(
+                        topic,
+                        one.partition(),
+                        Position.offset(offset),
+                        Objects.requireNonNullElse(one.metadata(), "")));
+            }
+        }
+        if (!targets.isEmpty()) {
+            client.consumerGroups().seek(group.name(), targets);
+        }
+    }
 
-/** Whether a topic may get its settings. It may not if they would delete records that a failed group needs. */
-boolean allowsSettings(String topic, TopicConfig config) {
-if (!incomplete.contains(topic) || (config.settled() == SettledRetention.KEEP && !config.protectUnsettled())) { return true; }
-failures.add("the settings of topic " + topic + ", which would delete records of these groups");
-return false;
-}
+    /** Whether a topic may get its settings. It may not if they would delete records that a failed group needs. */
+    boolean allowsSettings(String topic, TopicConfig config) {
+        if (!incomplete.contains(topic) || (config.settled() == SettledRetention.KEEP && !config.protectUnsettled())) {
+            return true;
+        }
+        failures.add("the settings of topic " + topic + ", which would delete records of these groups");
+        return false;
+    }
 
-/** @throws IOException if a group was not restored */
-void checkComplete() throws IOException {
-if (!failures.isEmpty()) {
-throw new IOException("remove the causes, then continue with --resume. Everything else is restored, except: " + String.join("; ", failures));
-}
-}
+    /** @throws IOException if a group was not restored */
+    void checkComplete() throws IOException {
+        if (!failures.isEmpty()) {
+            throw new IOException(
+                    "remove the causes, then continue with --resume. Everything else is restored, except: "
+                            + String.join("; ", failures));
+        }
+    }
 }

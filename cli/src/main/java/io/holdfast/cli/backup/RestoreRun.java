@@ -108,9 +108,11 @@ final class RestoreRun {
         }
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
             String name = choice.newName(topic.name());
-if (groups.allowsSettings(name, config(topic))) { client.topics().update(name, config(topic)); }
-}
-groups.checkComplete();
+            if (groups.allowsSettings(name, config(topic))) {
+                client.topics().update(name, config(topic));
+            }
+        }
+        groups.checkComplete();
     }
 
     /** Older backups do not store this. There, the name of the topic tells. */

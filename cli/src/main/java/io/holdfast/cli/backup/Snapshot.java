@@ -86,7 +86,13 @@ record Snapshot(
     record ConsumerGroupPart(String name, ObjectNode settings, List<Committed> committed) {}
 
     /** @param metadata text that a client stored with the offset; null for none */
-record Committed(String topic, int partition, long offset, @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable String metadata) {}
+    record Committed(
+            String topic,
+            int partition,
+            long offset,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+            String metadata) {}
 
     /** @param crc32c of the file with the records */
     record ScheduledPart(int records, int crc32c) {}

@@ -47,8 +47,7 @@ public final class ConsumerGroupCommand implements Runnable {
                     + " its first member joins.")
     int create(
             @Mixin ConnectOptions connect,
-            @Parameters(paramLabel = "GROUP", description = "Name: any text.")
-                    String name,
+            @Parameters(paramLabel = "GROUP", description = "Name: any text.") String name,
             @Option(
                             names = "--start",
                             converter = Positions.class,

@@ -85,12 +85,14 @@ public final class ConsumerGroupMessages {
                 partition.getConsumedPerSecond(),
                 partition.getProducedPerSecond(),
                 CommonMessages.ifSet(partition.hasDrain(), partition.getDrain()),
-                CommonMessages.ifFailed(partition.hasError(), partition.getError()), partition.getMetadata());
+                CommonMessages.ifFailed(partition.hasError(), partition.getError()),
+                partition.getMetadata());
     }
 
     public static io.holdfast.v1.SeekTarget toProto(SeekTarget target) {
         io.holdfast.v1.SeekTarget.Builder proto = io.holdfast.v1.SeekTarget.newBuilder()
-                .setTopic(target.topic()).setMetadata(target.metadata())
+                .setTopic(target.topic())
+                .setMetadata(target.metadata())
                 .setTo(CommonMessages.toProto(target.to()));
         Integer partition = target.partition();
         if (partition != null) {

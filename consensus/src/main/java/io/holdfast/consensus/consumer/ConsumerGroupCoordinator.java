@@ -71,9 +71,18 @@ public final class ConsumerGroupCoordinator {
      * @param ignoresSplits whether the member takes a partition that was split off before the group has read its parent. Needs feature level 2
      */
     public CompletableFuture<HeartbeatResponse> heartbeat(
-            HeartbeatRequest request, ConsumerGroupConfig config, boolean topicsMustExist, boolean ignoresSplits, long waitMs) {
+            HeartbeatRequest request,
+            ConsumerGroupConfig config,
+            boolean topicsMustExist,
+            boolean ignoresSplits,
+            long waitMs) {
         Heartbeat heartbeat = new Heartbeat(
-                request, config, topicsMustExist, ignoresSplits, sessions.nowMs(), System.nanoTime() + waitMs * 1_000_000);
+                request,
+                config,
+                topicsMustExist,
+                ignoresSplits,
+                sessions.nowMs(),
+                System.nanoTime() + waitMs * 1_000_000);
         return shard.barrier().thenComposeAsync(ok -> step(heartbeat), executor);
     }
 
@@ -204,15 +213,21 @@ public final class ConsumerGroupCoordinator {
     }
 
     /** Deletes a group, unless it has been used since. Completes with whether it is gone. */
-public CompletableFuture<Boolean> expire(UnusedGroup unused) {
-return commands.changeUnlessUsed(table -> {
-ConsumerGroupState state = table.state(unused.name());
-return state == null || !state.members().isEmpty() || !UnusedGroup.of(state).equals(unused) ? null
-: GroupCommands.operation(unused.name()).setDelete(ConsumerGroupDelete.getDefaultInstance()).build();
-}).thenApply(result -> !views.exists(unused.name()));
-}
+    public CompletableFuture<Boolean> expire(UnusedGroup unused) {
+        return commands.changeUnlessUsed(table -> {
+                    ConsumerGroupState state = table.state(unused.name());
+                    return state == null
+                                    || !state.members().isEmpty()
+                                    || !UnusedGroup.of(state).equals(unused)
+                            ? null
+                            : GroupCommands.operation(unused.name())
+                                    .setDelete(ConsumerGroupDelete.getDefaultInstance())
+                                    .build();
+                })
+                .thenApply(result -> !views.exists(unused.name()));
+    }
 
-private static void check(String group, ConsumerGroupResult result) {
+    private static void check(String group, ConsumerGroupResult result) {
         if (result.getUnknownGroup()) {
             throw ConsumerGroupViews.notFound(group);
         }

@@ -149,7 +149,7 @@ final class ConsumerGroupState {
     void join(ConsumerGroupJoin join, ConsumerGroupResult.Builder result) {
         GroupMember existing = members.get(join.getMember());
         if (existing != null) {
-existing.setIgnoresSplits(join.getIgnoresSplits());
+            existing.setIgnoresSplits(join.getIgnoresSplits());
             if (existing.differs(join.getRack(), join.getTopicsList())) {
                 existing.update(join.getRack(), join.getTopicsList());
                 epoch++;
@@ -159,7 +159,7 @@ existing.setIgnoresSplits(join.getIgnoresSplits());
         GroupMember joining =
                 new GroupMember(join.getMember(), join.getInstance(), join.getRack(), join.getTopicsList());
         joining.setIgnoresSplits(join.getIgnoresSplits());
-GroupMember before = withInstance(join.getInstance());
+        GroupMember before = withInstance(join.getInstance());
         if (before != null && !before.isAway()) {
             result.setInstanceInUse(true);
             return;
@@ -313,7 +313,10 @@ GroupMember before = withInstance(join.getInstance());
                     && partition.epoch() == owned.getOwnershipEpoch()) {
                 String metadata = commit.getMetadataCount() == 0 ? "" : commit.getMetadata(i);
                 if (commit.getInOrder()) {
-                    partition.seek(commit.getOffsets(i), metadata, commit.getLeaderEpochsCount() == 0 ? Ownership.NO_LEADER_EPOCH : commit.getLeaderEpochs(i));
+                    partition.seek(
+                            commit.getOffsets(i),
+                            metadata,
+                            commit.getLeaderEpochsCount() == 0 ? Ownership.NO_LEADER_EPOCH : commit.getLeaderEpochs(i));
                 } else {
                     partition.commit(commit.getOffsets(i), metadata);
                 }
@@ -345,7 +348,10 @@ GroupMember before = withInstance(join.getInstance());
                 continue;
             }
             Ownership partition = partitions.computeIfAbsent(at, Ownership::new);
-            partition.seek(row.getOffset(), row.getMetadata(), row.hasLeaderEpoch() ? row.getLeaderEpoch() : Ownership.NO_LEADER_EPOCH);
+            partition.seek(
+                    row.getOffset(),
+                    row.getMetadata(),
+                    row.hasLeaderEpoch() ? row.getLeaderEpoch() : Ownership.NO_LEADER_EPOCH);
             GroupMember owner = partition.owner() == null ? null : members.get(partition.owner());
             if (owner != null) {
                 partition.renew(version);

@@ -1,11 +1,11 @@
 package io.holdfast.consensus.consumer;
 
-import io.holdfast.internal.v1.OwnedPartition;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Rates;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
+import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.SubscribedTopic;
 import io.holdfast.v1.ConsumerGroup;
 import io.holdfast.v1.ConsumerGroupMember;
@@ -40,19 +40,25 @@ public final class ConsumerGroupViews {
     /** @throws Refusal if the shard has reached its limit of groups */
     static void checkRoom(ConsumerGroupTable table) {
         if (table.states().size() >= GROUPS_MAX) {
-            throw Refusal.invalid("delete unused consumer groups, or set groups.idle-expiry: the shard for this group has reached its limit of "
-                    + GROUPS_MAX + " groups");
+            throw Refusal.invalid(
+                    "delete unused consumer groups, or set groups.idle-expiry: the shard for this group has reached its limit of "
+                            + GROUPS_MAX + " groups");
         }
     }
 
-    static boolean isCrowded(ConsumerGroupTable table) { return table.states().size() >= GROUPS_MAX * 4 / 5; }
+    static boolean isCrowded(ConsumerGroupTable table) {
+        return table.states().size() >= GROUPS_MAX * 4 / 5;
+    }
 
-/** The ids of the topics that may keep records for a group; none if it does not exist. */
-public Set<Long> readTopicIds(String group) {
-return shard.ask(table -> { ConsumerGroupState state = table.state(group); return state == null ? Set.of() : Positions.topicIds(state); });
-}
+    /** The ids of the topics that may keep records for a group; none if it does not exist. */
+    public Set<Long> readTopicIds(String group) {
+        return shard.ask(table -> {
+            ConsumerGroupState state = table.state(group);
+            return state == null ? Set.of() : Positions.topicIds(state);
+        });
+    }
 
-/** Number of members of all groups. */
+    /** Number of members of all groups. */
     public int members() {
         return shard.ask(table -> table.states().stream()
                 .mapToInt(state -> state.members().size())
@@ -70,15 +76,16 @@ return shard.ask(table -> { ConsumerGroupState state = table.state(group); retur
     }
 
     /** Whether a member owns a partition under this ownership epoch. */
-public boolean owns(String group, String member, OwnedPartition owned) {
-return shard.ask(table -> {
-ConsumerGroupState state = table.state(group);
-Ownership partition = state == null ? null : state.partition(new PartitionName(owned.getTopicId(), owned.getPartition()));
-return partition != null && partition.isOwnedBy(member) && partition.epoch() == owned.getOwnershipEpoch();
-});
-}
+    public boolean owns(String group, String member, OwnedPartition owned) {
+        return shard.ask(table -> {
+            ConsumerGroupState state = table.state(group);
+            Ownership partition =
+                    state == null ? null : state.partition(new PartitionName(owned.getTopicId(), owned.getPartition()));
+            return partition != null && partition.isOwnedBy(member) && partition.epoch() == owned.getOwnershipEpoch();
+        });
+    }
 
-public boolean exists(String group) {
+    public boolean exists(String group) {
         return shard.ask(table -> table.state(group) != null);
     }
 
@@ -108,8 +115,14 @@ public boolean exists(String group) {
                 }
                 Long committed = partition.committed();
                 if (committed != null) {
-                    OffsetRow.Builder other = known.addOthersBuilder().setTopicId(partition.name().topicId()).setPartition(partition.name().partition()).setOffset(committed).setMetadata(partition.metadata());
-if (partition.leaderEpoch() != Ownership.NO_LEADER_EPOCH) { other.setLeaderEpoch(partition.leaderEpoch()); }
+                    OffsetRow.Builder other = known.addOthersBuilder()
+                            .setTopicId(partition.name().topicId())
+                            .setPartition(partition.name().partition())
+                            .setOffset(committed)
+                            .setMetadata(partition.metadata());
+                    if (partition.leaderEpoch() != Ownership.NO_LEADER_EPOCH) {
+                        other.setLeaderEpoch(partition.leaderEpoch());
+                    }
                 }
             }
             return known.build();

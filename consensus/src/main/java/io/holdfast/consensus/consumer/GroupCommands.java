@@ -29,7 +29,9 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
     private final CommandQueue<Change, ConsumerGroupReply> changes;
 
     record Change(
-            Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation, boolean givesWay, CompletableFuture<ConsumerGroupResult> result)
+            Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation,
+            boolean givesWay,
+            CompletableFuture<ConsumerGroupResult> result)
             implements CommandQueue.Request {}
 
     /** @param onApplied receives, on the executor, the groups that a command has changed */
@@ -59,14 +61,15 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
     CompletableFuture<ConsumerGroupResult> change(
             Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation) {
         return offer(new Change(operation, false, new CompletableFuture<>()));
-}
+    }
 
-/** As {@link #change}, but does nothing if an earlier operation of the same command changes the group. */
-CompletableFuture<ConsumerGroupResult> changeUnlessUsed(Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation) {
-return offer(new Change(operation, true, new CompletableFuture<>()));
-}
+    /** As {@link #change}, but does nothing if an earlier operation of the same command changes the group. */
+    CompletableFuture<ConsumerGroupResult> changeUnlessUsed(
+            Function<ConsumerGroupTable, @Nullable ConsumerGroupOperation> operation) {
+        return offer(new Change(operation, true, new CompletableFuture<>()));
+    }
 
-private CompletableFuture<ConsumerGroupResult> offer(Change change) {
+    private CompletableFuture<ConsumerGroupResult> offer(Change change) {
         changes.offer(change);
         return change.result();
     }
@@ -83,7 +86,7 @@ private CompletableFuture<ConsumerGroupResult> offer(Change change) {
         ConsumerGroupCommand.Builder command = ConsumerGroupCommand.newBuilder();
         List<Change> written = new ArrayList<>();
         List<Change> needless = new ArrayList<>();
-Set<String> groups = new LinkedHashSet<>();
+        Set<String> groups = new LinkedHashSet<>();
         shard.ask(table -> {
             for (Change change : all) {
                 ConsumerGroupOperation operation;
@@ -98,7 +101,7 @@ Set<String> groups = new LinkedHashSet<>();
                 } else {
                     command.addOperations(operation);
                     written.add(change);
-groups.add(operation.getGroup());
+                    groups.add(operation.getGroup());
                 }
             }
             return null;
@@ -107,7 +110,7 @@ groups.add(operation.getGroup());
         if (written.isEmpty()) {
             return null;
         }
-        
+
         return new CommandQueue.Decision<>(command.build(), (reply, failure) -> {
             finish(written, reply, failure);
             if (failure == null) {

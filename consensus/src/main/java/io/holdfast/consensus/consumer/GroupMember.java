@@ -23,7 +23,7 @@ final class GroupMember {
     static GroupMember of(ConsumerGroupMemberRow row) {
         GroupMember member = new GroupMember(row.getId(), row.getInstance(), row.getRack(), row.getTopicsList());
         member.away = row.getAway();
-member.ignoresSplits = row.getIgnoresSplits();
+        member.ignoresSplits = row.getIgnoresSplits();
         member.viewVersion = row.getViewVersion();
         return member;
     }
@@ -34,7 +34,8 @@ member.ignoresSplits = row.getIgnoresSplits();
                 .setInstance(instance)
                 .setRack(rack)
                 .addAllTopics(topics)
-                .setAway(away).setIgnoresSplits(ignoresSplits)
+                .setAway(away)
+                .setIgnoresSplits(ignoresSplits)
                 .setViewVersion(viewVersion)
                 .build();
     }
@@ -95,8 +96,12 @@ member.ignoresSplits = row.getIgnoresSplits();
         viewVersion = version;
     }
 
-/** Whether the member takes a partition that was split off before the group has read its parent. */
-boolean ignoresSplits() { return ignoresSplits; }
+    /** Whether the member takes a partition that was split off before the group has read its parent. */
+    boolean ignoresSplits() {
+        return ignoresSplits;
+    }
 
-void setIgnoresSplits(boolean ignores) { ignoresSplits = ignores; }
+    void setIgnoresSplits(boolean ignores) {
+        ignoresSplits = ignores;
+    }
 }

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 record Heartbeat(
         HeartbeatRequest request,
         ConsumerGroupConfig config,
-        boolean topicsMustExist, boolean ignoresSplits,
+        boolean topicsMustExist,
+        boolean ignoresSplits,
         long receivedMs,
         long deadlineNanos) {
     static final int MEMBERS_MAX = 2000;
@@ -69,13 +70,16 @@ record Heartbeat(
                             + "' has reached its limit of " + MEMBERS_MAX,
                     JOIN_AGAIN_AFTER);
         }
-        if (member == null || member.differs(request.getRack(), request.getTopicsList()) || (ignoresSplits && !member.ignoresSplits())) {
+        if (member == null
+                || member.differs(request.getRack(), request.getTopicsList())
+                || (ignoresSplits && !member.ignoresSplits())) {
             checkTopics(topics);
             return operation
                     .setJoin(ConsumerGroupJoin.newBuilder()
                             .setMember(request.getMemberId())
                             .setInstance(request.getInstanceId())
-                            .setRack(request.getRack()).setIgnoresSplits(ignoresSplits)
+                            .setRack(request.getRack())
+                            .setIgnoresSplits(ignoresSplits)
                             .addAllTopics(request.getTopicsList()))
                     .build();
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class Ownership {
     static final int NO_LEADER_EPOCH = -1;
 
-private final PartitionName name;
+    private final PartitionName name;
     private @Nullable String owner;
     private long epoch;
     /** Version at which the owner was asked to release the partition; 0 if it may keep it. */
@@ -20,7 +20,7 @@ private final PartitionName name;
     private @Nullable String target;
     private @Nullable Long committed;
     private String metadata = "";
-private int leaderEpoch = NO_LEADER_EPOCH;
+    private int leaderEpoch = NO_LEADER_EPOCH;
 
     Ownership(PartitionName name) {
         this.name = name;
@@ -34,7 +34,7 @@ private int leaderEpoch = NO_LEADER_EPOCH;
         one.target = row.getTarget().isEmpty() ? null : row.getTarget();
         one.committed = row.hasCommitted() ? row.getCommitted() : null;
         one.metadata = row.getMetadata();
-one.leaderEpoch = row.hasLeaderEpoch() ? row.getLeaderEpoch() : NO_LEADER_EPOCH;
+        one.leaderEpoch = row.hasLeaderEpoch() ? row.getLeaderEpoch() : NO_LEADER_EPOCH;
         return one;
     }
 
@@ -49,8 +49,10 @@ one.leaderEpoch = row.hasLeaderEpoch() ? row.getLeaderEpoch() : NO_LEADER_EPOCH;
         if (committed != null) {
             row.setCommitted(committed).setMetadata(metadata);
         }
-        if (leaderEpoch != NO_LEADER_EPOCH) { row.setLeaderEpoch(leaderEpoch); }
-return row.build();
+        if (leaderEpoch != NO_LEADER_EPOCH) {
+            row.setLeaderEpoch(leaderEpoch);
+        }
+        return row.build();
     }
 
     PartitionName name() {
@@ -125,9 +127,11 @@ return row.build();
     }
 
     /** The leader epoch that a client stored with the committed offset, or {@link #NO_LEADER_EPOCH}. */
-int leaderEpoch() { return leaderEpoch; }
+    int leaderEpoch() {
+        return leaderEpoch;
+    }
 
-/** Commits an offset. A lower offset than the committed one has no effect, because commits can arrive out of order. */
+    /** Commits an offset. A lower offset than the committed one has no effect, because commits can arrive out of order. */
     void commit(long offset, String withMetadata) {
         if (committed == null || offset >= committed) {
             seek(offset, withMetadata, NO_LEADER_EPOCH);
@@ -136,13 +140,13 @@ int leaderEpoch() { return leaderEpoch; }
 
     /** Sets the committed offset, even if it is lower. */
     void seek(long offset, String withMetadata, int withLeaderEpoch) {
-leaderEpoch = withLeaderEpoch;
+        leaderEpoch = withLeaderEpoch;
         committed = offset;
         metadata = withMetadata;
     }
 
     void forgetOffset() {
-leaderEpoch = NO_LEADER_EPOCH;
+        leaderEpoch = NO_LEADER_EPOCH;
         committed = null;
         metadata = "";
     }

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.consumer;
 
-import java.util.Set;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.v1.Start;
 import java.util.Collection;
@@ -8,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
@@ -31,9 +31,12 @@ public final class Positions {
     }
 
     /** The topics that a group reads. */
-static Set<Long> topicIds(ConsumerGroupState state) { return Set.copyOf(state.topics().isEmpty() ? of(state).keySet() : state.topics().keySet()); }
+    static Set<Long> topicIds(ConsumerGroupState state) {
+        return Set.copyOf(
+                state.topics().isEmpty() ? of(state).keySet() : state.topics().keySet());
+    }
 
-private static Map<Long, ConsumerGroupPositions.Builder> of(ConsumerGroupState state) {
+    private static Map<Long, ConsumerGroupPositions.Builder> of(ConsumerGroupState state) {
         Map<Long, ConsumerGroupPositions.Builder> all = new TreeMap<>();
         state.topics().forEach((topicId, topic) -> all.put(topicId, start(state, topicId, topic.getEarlyPartitions())));
         boolean neverHadMembers = state.members().isEmpty() && state.topics().isEmpty();

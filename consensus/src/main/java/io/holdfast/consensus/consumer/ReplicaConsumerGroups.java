@@ -60,14 +60,22 @@ public final class ReplicaConsumerGroups extends ReplicaLeadership implements Re
     }
 
     /** The groups without members. Does not activate the partition. */
-public List<UnusedGroup> unused() {
-return replica().ask(ConsumerGroupTable.TYPE, table -> table.states().stream().filter(state -> state.members().isEmpty()).map(UnusedGroup::of).toList());
-}
+    public List<UnusedGroup> unused() {
+        return replica()
+                .ask(
+                        ConsumerGroupTable.TYPE,
+                        table -> table.states().stream()
+                                .filter(state -> state.members().isEmpty())
+                                .map(UnusedGroup::of)
+                                .toList());
+    }
 
-/** Whether the shard is close to its limit of groups. Does not activate the partition. */
-public boolean isCrowded() { return replica().ask(ConsumerGroupTable.TYPE, ConsumerGroupViews::isCrowded); }
+    /** Whether the shard is close to its limit of groups. Does not activate the partition. */
+    public boolean isCrowded() {
+        return replica().ask(ConsumerGroupTable.TYPE, ConsumerGroupViews::isCrowded);
+    }
 
-/** Asks the table of an open replica. */
+    /** Asks the table of an open replica. */
     @Override
     public <T> T ask(Function<ConsumerGroupTable, T> question) {
         return replica().ask(ConsumerGroupTable.TYPE, question::apply, hibernated -> {

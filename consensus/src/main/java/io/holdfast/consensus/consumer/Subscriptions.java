@@ -56,10 +56,16 @@ final class Subscriptions {
     /** Partitions whose parent partition has records of their keys that the group has not committed yet. They are assigned later, unless no subscriber needs the order of keys. */
     private List<Integer> waiting(ConsumerGroupState state, TopicSource.Topic topic) {
         Map<Integer, TopicSource.Parent> parents = source.parents(topic);
-if (parents.isEmpty()) { return List.of(); }
-List<GroupMember> subscribers = state.members().stream().filter(member -> member.subscribes(topic.name())).toList();
-if (!subscribers.isEmpty() && subscribers.stream().allMatch(GroupMember::ignoresSplits)) { return List.of(); }
-List<Integer> waiting = new ArrayList<>();
+        if (parents.isEmpty()) {
+            return List.of();
+        }
+        List<GroupMember> subscribers = state.members().stream()
+                .filter(member -> member.subscribes(topic.name()))
+                .toList();
+        if (!subscribers.isEmpty() && subscribers.stream().allMatch(GroupMember::ignoresSplits)) {
+            return List.of();
+        }
+        List<Integer> waiting = new ArrayList<>();
         parents.forEach((partition, parent) -> {
             if (committed(state, topic.id(), parent.partition()) < parent.endOffset()) {
                 waiting.add(partition);

@@ -48,13 +48,14 @@ class ConsumerGroupCoordinatorTest {
         assertThat(coordinator.isActive()).isFalse();
     }
 
-@Test
-void shouldExpireOnlyAGroupThatWasNotUsedSince() {
-coordinator.create("g", ConsumerGroupConfig.getDefaultInstance()).join();
-UnusedGroup before = UnusedGroup.of(shard.table.state("g"));
-coordinator.seek("g", ConsumerGroupSeek.getDefaultInstance()).join();
+    @Test
+    void shouldExpireOnlyAGroupThatWasNotUsedSince() {
+        coordinator.create("g", ConsumerGroupConfig.getDefaultInstance()).join();
+        UnusedGroup before = UnusedGroup.of(shard.table.state("g"));
+        coordinator.seek("g", ConsumerGroupSeek.getDefaultInstance()).join();
 
-assertThat(coordinator.expire(before).join()).isFalse();
-assertThat(coordinator.expire(UnusedGroup.of(shard.table.state("g"))).join()).isTrue();
-}
+        assertThat(coordinator.expire(before).join()).isFalse();
+        assertThat(coordinator.expire(UnusedGroup.of(shard.table.state("g"))).join())
+                .isTrue();
+    }
 }

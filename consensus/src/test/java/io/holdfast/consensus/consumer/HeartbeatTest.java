@@ -83,7 +83,8 @@ class HeartbeatTest {
         HeartbeatRequest request =
                 HeartbeatRequest.newBuilder().setGroup("g").setMemberId(member).build();
         long inAMinute = System.nanoTime() + 60_000_000_000L;
-        return new Heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, false, 0, inAMinute).answer(table);
+        return new Heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, false, 0, inAMinute)
+                .answer(table);
     }
 
     @Test

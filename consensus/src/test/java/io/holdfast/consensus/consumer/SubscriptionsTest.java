@@ -84,19 +84,22 @@ class SubscriptionsTest {
         assertThat(assigned()).containsExactly(0, 1);
     }
 
-@Test
-void shouldNotWaitIfNoSubscriberNeedsTheOrderOfKeys() {
-topics.partitions = 2;
-topics.parentOfLast = new TopicSource.Parent(0, 20);
-ConsumerGroupJoin.Builder join = ConsumerGroupJoin.newBuilder().addTopics(OneTopic.NAME).setIgnoresSplits(true);
+    @Test
+    void shouldNotWaitIfNoSubscriberNeedsTheOrderOfKeys() {
+        topics.partitions = 2;
+        topics.parentOfLast = new TopicSource.Parent(0, 20);
+        ConsumerGroupJoin.Builder join =
+                ConsumerGroupJoin.newBuilder().addTopics(OneTopic.NAME).setIgnoresSplits(true);
 
-state.join(join.setMember("other").build(), ConsumerGroupResult.newBuilder());
-follow();
-assertThat(assigned()).as("the first member needs the order").containsExactly(0);
+        state.join(join.setMember("other").build(), ConsumerGroupResult.newBuilder());
+        follow();
+        assertThat(assigned()).as("the first member needs the order").containsExactly(0);
 
-state.join(join.setMember("m").build(), ConsumerGroupResult.newBuilder());
-follow();
-assertThat(assigned()).containsExactly(0, 1);
-assertThat(subscriptions.change(ConsumerGroupState.of(state.row()))).as("after a checkpoint").isNull();
-}
+        state.join(join.setMember("m").build(), ConsumerGroupResult.newBuilder());
+        follow();
+        assertThat(assigned()).containsExactly(0, 1);
+        assertThat(subscriptions.change(ConsumerGroupState.of(state.row())))
+                .as("after a checkpoint")
+                .isNull();
+    }
 }

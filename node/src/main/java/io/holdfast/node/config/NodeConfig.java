@@ -167,7 +167,7 @@ public record NodeConfig(
                 read.integer(Setting.STORAGE_READER_THREADS, 1, 1024),
                 read.longSize(Setting.STORAGE_DISK_FREE_MIN),
                 read.duration(Setting.GROUPS_IDLE_EXPIRY),
-read.duration(Setting.STORAGE_SCRUB_INTERVAL),
+                read.duration(Setting.STORAGE_SCRUB_INTERVAL),
                 read.longSize(Setting.STORAGE_SCRUB_RATE),
                 read.longSize(Setting.STORAGE_COMPACTION_MEMORY),
                 read.duration(Setting.STORAGE_COMPACTION_LAG),

@@ -1,26 +1,22 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.v1.Action;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
-import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.CommitOffsetResult;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.CommitOffsetsRequest;
 import io.holdfast.v1.CommitOffsetsResponse;
 import io.holdfast.v1.ConsumerGroup;
@@ -36,18 +32,14 @@ import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.HeartbeatResponse;
-import io.holdfast.v1.ItemError;
 import io.holdfast.v1.LeaveConsumerGroupRequest;
 import io.holdfast.v1.LeaveConsumerGroupResponse;
 import io.holdfast.v1.ListConsumerGroupsRequest;
 import io.holdfast.v1.ListConsumerGroupsResponse;
-import io.holdfast.v1.OffsetCommit;
-import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekConsumerGroupResponse;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
-import io.holdfast.v1.WriteOutcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -65,7 +57,7 @@ final class ConsumerGroupOperations {
     private final GroupSeek seek;
     private final Forwarder forwarder;
     private final GroupCommits commits;
-private final GroupAccess access;
+    private final GroupAccess access;
     private final Headers headers;
 
     ConsumerGroupOperations(
@@ -74,7 +66,8 @@ private final GroupAccess access;
             LocalShards local,
             ShardLeaders leaders,
             OutsideMembers outside,
-            GroupLag lag, GroupAccess access) {
+            GroupLag lag,
+            GroupAccess access) {
         this.state = node.state();
         this.shards = shards;
         this.local = local;
@@ -84,7 +77,7 @@ private final GroupAccess access;
         this.seek = new GroupSeek(state, leaders, lag);
         this.forwarder = node.forwarder();
         this.commits = new GroupCommits(state, lag);
-this.access = access;
+        this.access = access;
         this.headers = node.headers();
     }
 
@@ -114,7 +107,8 @@ this.access = access;
                 group,
                 coordinator -> {
                     outside.check(request.getGroup());
-access.checkKeptRecords(context, "Heartbeat", Action.ACTION_CONSUME, request.getGroup(), coordinator);
+                    access.checkKeptRecords(
+                            context, "Heartbeat", Action.ACTION_CONSUME, request.getGroup(), coordinator);
                     return coordinator
                             .heartbeat(request, config, true, false, waitMs)
                             .thenApply(answer -> answer.toBuilder()
@@ -130,23 +124,32 @@ access.checkKeptRecords(context, "Heartbeat", Action.ACTION_CONSUME, request.get
                 context,
                 shards.of(request.getGroup()),
                 coordinator -> {
-access.checkKeptRecords(context, "LeaveConsumerGroup", Action.ACTION_CONSUME, request.getGroup(), coordinator);
-return coordinator.leave(request.getGroup(), request.getMemberId(), request.getKeepPlace()).thenApply(ok -> LeaveConsumerGroupResponse.newBuilder().setHeader(headers.header()).build());
-},
+                    access.checkKeptRecords(
+                            context, "LeaveConsumerGroup", Action.ACTION_CONSUME, request.getGroup(), coordinator);
+                    return coordinator
+                            .leave(request.getGroup(), request.getMemberId(), request.getKeepPlace())
+                            .thenApply(ok -> LeaveConsumerGroupResponse.newBuilder()
+                                    .setHeader(headers.header())
+                                    .build());
+                },
                 node -> node.leaveConsumerGroup(request));
     }
 
     private CompletableFuture<CommitOffsetsResponse> commitOffsets(
             RequestContext context, CommitOffsetsRequest request) {
         ConsumerGroupRequests.check(request);
-// By id, because the id decides which topic is meant, whatever name the request gives.
-List<Long> topicIds = request.getOffsetsList().stream().map(commits::topicId).toList();
-access.checkRead(context, "CommitOffsets", topicIds);
+        // By id, because the id decides which topic is meant, whatever name the request gives.
+        List<Long> topicIds =
+                request.getOffsetsList().stream().map(commits::topicId).toList();
+        access.checkRead(context, "CommitOffsets", topicIds);
         return atLeader(
                 context,
                 shards.of(request.getGroup()),
-                coordinator ->
-                        commits.run(context, request, coordinator).thenApply(results -> CommitOffsetsResponse.newBuilder().setHeader(headers.header()).addAllResults(results).build()),
+                coordinator -> commits.run(context, request, coordinator)
+                        .thenApply(results -> CommitOffsetsResponse.newBuilder()
+                                .setHeader(headers.header())
+                                .addAllResults(results)
+                                .build()),
                 node -> node.commitOffsets(request));
     }
 
@@ -154,7 +157,7 @@ access.checkRead(context, "CommitOffsets", topicIds);
 
     private CompletableFuture<CreateConsumerGroupResponse> createConsumerGroup(
             RequestContext context, CreateConsumerGroupRequest request) {
-GroupNames.checkGroup(request.getName());
+        GroupNames.checkGroup(request.getName());
         ConsumerGroupConfig config = ConsumerGroupRequests.complete(request.getConfig());
         return shards.forMember(context, request.getName())
                 .thenCompose(shard -> atLeader(
@@ -186,8 +189,7 @@ GroupNames.checkGroup(request.getName());
                 .thenApply(parts -> {
                     List<ConsumerGroup> groups = new ArrayList<>();
                     parts.forEach(part -> groups.addAll(part.getGroupsList()));
-                    groups.removeIf(group ->
-                            !access.maySeeGroup(context, group.getName()));
+                    groups.removeIf(group -> !access.maySeeGroup(context, group.getName()));
                     groups.sort(Comparator.comparing(ConsumerGroup::getName));
                     Page<ConsumerGroup> page =
                             Page.of(groups, ConsumerGroup::getName, request.getPageSize(), request.getPageToken());
@@ -199,9 +201,7 @@ GroupNames.checkGroup(request.getName());
                 });
     }
 
-    
-
-private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
+    private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
             RequestContext context, DescribeConsumerGroupRequest request) {
         return leaders.describe(context, request.getName()).thenCompose(known -> describe(context, known));
     }
@@ -220,7 +220,8 @@ private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
                                 .setTopic(topic.getName())
                                 .setTopicId(topic.getTopicId())
                                 .setPartition(other.getPartition()))
-                        .setCommitted(other.getOffset()).setMetadata(other.getMetadata())
+                        .setCommitted(other.getOffset())
+                        .setMetadata(other.getMetadata())
                         .build();
                 partitions.add(lag.complete(
                         context,
@@ -253,7 +254,8 @@ private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
                 shards.of(request.getName()),
                 coordinator -> {
                     outside.check(request.getName());
-access.checkKeptRecords(context, "DeleteConsumerGroup", Action.ACTION_DELETE, request.getName(), coordinator);
+                    access.checkKeptRecords(
+                            context, "DeleteConsumerGroup", Action.ACTION_DELETE, request.getName(), coordinator);
                     return coordinator
                             .delete(request.getName())
                             .thenApply(ok -> DeleteConsumerGroupResponse.newBuilder()

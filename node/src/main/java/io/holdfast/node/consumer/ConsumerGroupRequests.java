@@ -1,6 +1,5 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.v1.CreateConsumerGroupRequest;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Bounds;
@@ -14,9 +13,9 @@ import java.util.regex.Pattern;
 
 /** Validates requests about consumer groups, and fills in defaults. */
 final class ConsumerGroupRequests {
-    
+
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{0,249}\\*?");
-    
+
     private static final int TOPICS_MAX = 100;
     private static final int PARTITIONS_MAX = 100_000;
     private static final long SESSION_MS_DEFAULT = 10_000;
@@ -42,8 +41,6 @@ final class ConsumerGroupRequests {
         }
     }
 
-    
-
     static void check(CommitOffsetsRequest request) {
         GroupNames.checkMember(request.getGroup(), request.getMemberId());
         if (request.getOffsetsCount() > PARTITIONS_MAX) {
@@ -56,7 +53,7 @@ final class ConsumerGroupRequests {
 
     static void check(SeekConsumerGroupRequest request) {
         for (SeekTarget target : request.getTargetsList()) {
-GroupNames.checkMetadata(target.getMetadata());
+            GroupNames.checkMetadata(target.getMetadata());
             if (target.getTo().getAtCase() == Start.AtCase.AT_NOT_SET) {
                 throw Refusal.invalid("set the new position: an offset, a time, earliest or latest");
             }

@@ -1,6 +1,5 @@
 package io.holdfast.node.consumer;
 
-
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
@@ -13,11 +12,11 @@ import java.util.stream.Stream;
 public final class ConsumerGroupServices implements AutoCloseable {
     private final ConsumerGroupTicker ticker;
     private final GroupExpiry expiry;
-private final GroupOffsets offsets;
+    private final GroupOffsets offsets;
     private final CoordinatedGroups coordinated;
 
     public ConsumerGroupServices(NodeContext node) {
-GroupAccess access = new GroupAccess(node);
+        GroupAccess access = new GroupAccess(node);
         ClusterState state = node.state();
         OutsideMembers outside = new OutsideMembers();
         LocalShards local = new LocalShards(state, outside);
@@ -30,7 +29,7 @@ GroupAccess access = new GroupAccess(node);
         node.api().add(new ConsumerGroupOperations(node, shards, local, leaders, outside, lag, access).service());
         ticker = new ConsumerGroupTicker(state, node.executor(), node.timer());
         expiry = new GroupExpiry(node, shards, local, outside);
-MetricRegistry registry = node.metrics().registry();
+        MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.consumer.members", (Gauge<Integer>) () -> led(state)
                 .mapToInt(shard -> shard.coordinator().views().members())
                 .sum());
@@ -58,6 +57,6 @@ MetricRegistry registry = node.metrics().registry();
     @Override
     public void close() {
         expiry.close();
-ticker.close();
+        ticker.close();
     }
 }

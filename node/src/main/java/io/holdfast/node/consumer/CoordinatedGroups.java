@@ -1,6 +1,5 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.v1.Action;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -13,6 +12,7 @@ import io.holdfast.node.consumer.GroupOffsets.Place;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroup;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.HeartbeatRequest;
@@ -36,11 +36,16 @@ public final class CoordinatedGroups {
     private final LocalShards local;
     private final ShardLeaders leaders;
     private final OutsideMembers outside;
-private final GroupAccess access;
+    private final GroupAccess access;
 
     CoordinatedGroups(
-            ClusterState state, GroupShards shards, LocalShards local, ShardLeaders leaders, OutsideMembers outside, GroupAccess access) {
-this.access = access;
+            ClusterState state,
+            GroupShards shards,
+            LocalShards local,
+            ShardLeaders leaders,
+            OutsideMembers outside,
+            GroupAccess access) {
+        this.access = access;
         this.state = state;
         this.shards = shards;
         this.local = local;
@@ -49,9 +54,11 @@ this.access = access;
     }
 
     /** Who may do what with groups. */
-public GroupAccess access() { return access; }
+    public GroupAccess access() {
+        return access;
+    }
 
-/** @param members whether a group has members that only the gateway knows. Must not block */
+    /** @param members whether a group has members that only the gateway knows. Must not block */
     public void setOutsideMembers(Predicate<String> members) {
         outside.areKnownTo(members);
     }
@@ -75,8 +82,8 @@ public GroupAccess access() { return access; }
     /** Members, owners of partitions and committed offsets of a group, without its lag. Any node answers. Fails if there is no such group. */
     public CompletableFuture<DescribeConsumerGroupResponse> describe(RequestContext context, String group) {
         try {
-access.checkDescribe(context, group);
-return leaders.describe(context, group).thenApply(found -> found.getDescription());
+            access.checkDescribe(context, group);
+            return leaders.describe(context, group).thenApply(found -> found.getDescription());
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -112,26 +119,31 @@ return leaders.describe(context, group).thenApply(found -> found.getDescription(
      */
     public CompletableFuture<HeartbeatResponse> heartbeat(
             RequestContext context, HeartbeatRequest request, long waitMs) {
-GroupNames.checkMember(request.getGroup(), request.getMemberId());
-GroupNames.checkPlace(request.getInstanceId(), request.getRack());
-access.checkSubscription(context, request.getGroup(), request.getTopicsList());
+        GroupNames.checkMember(request.getGroup(), request.getMemberId());
+        GroupNames.checkPlace(request.getInstanceId(), request.getRack());
+        access.checkSubscription(context, request.getGroup(), request.getTopicsList());
         return shards.forMember(context, request.getGroup())
                 .thenCompose(shard -> local.onLeader(shard, coordinator -> {
                     outside.check(request.getGroup());
-access.checkKeptRecords(context, "Heartbeat", Action.ACTION_CONSUME, request.getGroup(), coordinator);
+                    access.checkKeptRecords(
+                            context, "Heartbeat", Action.ACTION_CONSUME, request.getGroup(), coordinator);
                     return coordinator.heartbeat(
-                            request, ConsumerGroupRequests.complete(request.getCreateWith()), false, state.image().supports(2), waitMs);
+                            request,
+                            ConsumerGroupRequests.complete(request.getCreateWith()),
+                            false,
+                            state.image().supports(2),
+                            waitMs);
                 }));
     }
 
     /** @param keepPlace the member comes back with the same instance id, and keeps its partitions */
     public CompletableFuture<Void> leave(RequestContext context, String group, String member, boolean keepPlace) {
-try {
-access.checkMember(context, "LeaveConsumerGroup", group);
-return local.onLeader(shards.of(group), coordinator -> {
-access.checkKeptRecords(context, "LeaveConsumerGroup", Action.ACTION_CONSUME, group, coordinator);
-return coordinator.leave(group, member, keepPlace);
-});
+        try {
+            access.checkMember(context, "LeaveConsumerGroup", group);
+            return local.onLeader(shards.of(group), coordinator -> {
+                access.checkKeptRecords(context, "LeaveConsumerGroup", Action.ACTION_CONSUME, group, coordinator);
+                return coordinator.leave(group, member, keepPlace);
+            });
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -144,10 +156,11 @@ return coordinator.leave(group, member, keepPlace);
      * @return for each partition whether its offset was committed. It was not if the member does not own the partition, or owns it since a later
      *     version
      */
-    public CompletableFuture<Map<Place, Boolean>> commit(RequestContext context, String group, String member, long seenVersion, Map<Place, Committed> offsets) {
+    public CompletableFuture<Map<Place, Boolean>> commit(
+            RequestContext context, String group, String member, long seenVersion, Map<Place, Committed> offsets) {
         ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder().setMember(member);
         List<Place> places = new ArrayList<>();
-boolean storesEpochs = state.image().supports(2);
+        boolean storesEpochs = state.image().supports(2);
         offsets.forEach((place, committed) -> {
             places.add(place);
             commit.addOwnerships(OwnedPartition.newBuilder()
@@ -155,13 +168,17 @@ boolean storesEpochs = state.image().supports(2);
                             .setPartition(place.partition()))
                     .addOffsets(committed.offset())
                     .addMetadata(committed.metadata());
-if (storesEpochs) { commit.addLeaderEpochs(Math.max(-1, committed.leaderEpoch())); }
+            if (storesEpochs) {
+                commit.addLeaderEpochs(Math.max(-1, committed.leaderEpoch()));
+            }
         });
         try {
-access.checkMember(context, "CommitOffsets", group);
-access.checkRead(context, "CommitOffsets", GroupOffsets.topicIds(places));
-commit.getMetadataList().forEach(GroupNames::checkMetadata);
-return local.onLeader(shards.of(group), coordinator -> coordinator.commitInOrder(group, commit.build(), seenVersion))
+            access.checkMember(context, "CommitOffsets", group);
+            access.checkRead(context, "CommitOffsets", GroupOffsets.topicIds(places));
+            commit.getMetadataList().forEach(GroupNames::checkMetadata);
+            return local.onLeader(
+                            shards.of(group),
+                            coordinator -> coordinator.commitInOrder(group, commit.build(), seenVersion))
                     .thenApply(committed -> {
                         Map<Place, Boolean> results = new HashMap<>();
                         for (int i = 0; i < places.size(); i++) {

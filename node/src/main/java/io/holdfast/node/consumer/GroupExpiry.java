@@ -1,10 +1,10 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.consensus.consumer.UnusedGroup;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.consumer.UnusedGroup;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import java.time.Duration;
@@ -18,65 +18,82 @@ import org.slf4j.LoggerFactory;
 
 /** Deletes abandoned groups in the shards that this node leads. A group for which a topic keeps records never expires. */
 final class GroupExpiry implements AutoCloseable {
-private static final Logger LOG = LoggerFactory.getLogger(GroupExpiry.class);
-private static final long ROUND_MS = 30_000;
+    private static final Logger LOG = LoggerFactory.getLogger(GroupExpiry.class);
+    private static final long ROUND_MS = 30_000;
 
-private final ClusterState state;
-private final GroupShards shards;
-private final LocalShards local;
-private final OutsideMembers outside;
-private final Duration expiry;
-private final Map<GroupId, IdleGroups> idle = new HashMap<>();
-private final RepeatedTask rounds;
+    private final ClusterState state;
+    private final GroupShards shards;
+    private final LocalShards local;
+    private final OutsideMembers outside;
+    private final Duration expiry;
+    private final Map<GroupId, IdleGroups> idle = new HashMap<>();
+    private final RepeatedTask rounds;
 
-GroupExpiry(NodeContext node, GroupShards shards, LocalShards local, OutsideMembers outside) {
-this.state = node.state();
-this.shards = shards;
-this.local = local;
-this.outside = outside;
-this.expiry = node.config().groupIdleExpiry();
-rounds = new RepeatedTask(this::round, ROUND_MS, node.executor(), node.timer());
-}
+    GroupExpiry(NodeContext node, GroupShards shards, LocalShards local, OutsideMembers outside) {
+        this.state = node.state();
+        this.shards = shards;
+        this.local = local;
+        this.outside = outside;
+        this.expiry = node.config().groupIdleExpiry();
+        rounds = new RepeatedTask(this::round, ROUND_MS, node.executor(), node.timer());
+    }
 
-private synchronized void round() {
-for (GroupId shard : shards.all()) {
-PartitionReplica replica = state.replica(shard);
-if (replica == null || !state.leads(replica)) {
-idle.remove(shard); // another node knows whether a gateway has members
-continue;
-}
-try {
-expired(shard, replica).forEach(group -> delete(shard, group));
-} catch (Refusal e) {
-LOG.debug("cannot look for abandoned groups in {} now: {}", shard, e.message());
-}
-}
-}
+    private synchronized void round() {
+        for (GroupId shard : shards.all()) {
+            PartitionReplica replica = state.replica(shard);
+            if (replica == null || !state.leads(replica)) {
+                idle.remove(shard); // another node knows whether a gateway has members
+                continue;
+            }
+            try {
+                expired(shard, replica).forEach(group -> delete(shard, group));
+            } catch (Refusal e) {
+                LOG.debug("cannot look for abandoned groups in {} now: {}", shard, e.message());
+            }
+        }
+    }
 
-private List<UnusedGroup> expired(GroupId shard, PartitionReplica replica) {
-boolean isCrowded = replica.consumerGroups().isCrowded();
-if (expiry.isZero() && !isCrowded) {
-idle.remove(shard);
-return List.of();
-}
-List<UnusedGroup> unused = replica.consumerGroups().unused().stream().filter(group -> !outside.areIn(group.name()) && !hasKeptRecords(group)).toList();
-return idle.computeIfAbsent(shard, same -> new IdleGroups(expiry)).expired(unused, this::hasOffsets, isCrowded, System.nanoTime());
-}
+    private List<UnusedGroup> expired(GroupId shard, PartitionReplica replica) {
+        boolean isCrowded = replica.consumerGroups().isCrowded();
+        if (expiry.isZero() && !isCrowded) {
+            idle.remove(shard);
+            return List.of();
+        }
+        List<UnusedGroup> unused = replica.consumerGroups().unused().stream()
+                .filter(group -> !outside.areIn(group.name()) && !hasKeptRecords(group))
+                .toList();
+        return idle.computeIfAbsent(shard, same -> new IdleGroups(expiry))
+                .expired(unused, this::hasOffsets, isCrowded, System.nanoTime());
+    }
 
-private boolean hasKeptRecords(UnusedGroup group) {
-return group.readTopicIds().stream().map(id -> state.image().topic(id)).filter(Objects::nonNull).anyMatch(GroupAccess::keepsRecordsForGroups);
-}
+    private boolean hasKeptRecords(UnusedGroup group) {
+        return group.readTopicIds().stream()
+                .map(id -> state.image().topic(id))
+                .filter(Objects::nonNull)
+                .anyMatch(GroupAccess::keepsRecordsForGroups);
+    }
 
-private boolean hasOffsets(UnusedGroup group) { return group.committedTopicIds().stream().anyMatch(id -> state.image().topic(id) != null); }
+    private boolean hasOffsets(UnusedGroup group) {
+        return group.committedTopicIds().stream().anyMatch(id -> state.image().topic(id) != null);
+    }
 
-private void delete(GroupId shard, UnusedGroup group) {
-local.onLeader(shard, coordinator -> outside.areIn(group.name()) ? CompletableFuture.completedFuture(false) : coordinator.expire(group))
-.whenComplete((isGone, failure) -> {
-if (failure != null) { LOG.debug("cannot delete consumer group '{}' now: {}", group.name(), failure.getMessage()); }
-else if (isGone) { LOG.info("deleted consumer group '{}', which was not used any more", group.name()); }
-});
-}
+    private void delete(GroupId shard, UnusedGroup group) {
+        local.onLeader(
+                        shard,
+                        coordinator -> outside.areIn(group.name())
+                                ? CompletableFuture.completedFuture(false)
+                                : coordinator.expire(group))
+                .whenComplete((isGone, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("cannot delete consumer group '{}' now: {}", group.name(), failure.getMessage());
+                    } else if (isGone) {
+                        LOG.info("deleted consumer group '{}', which was not used any more", group.name());
+                    }
+                });
+    }
 
-@Override
-public void close() { rounds.close(); }
+    @Override
+    public void close() {
+        rounds.close();
+    }
 }

@@ -1,7 +1,5 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.v1.WriteOutcome;
-import java.util.List;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
@@ -12,8 +10,10 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.WriteOutcome;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,10 +26,10 @@ public final class GroupOffsets {
     private final GroupShards shards;
     private final LocalShards local;
     private final ShardLeaders leaders;
-private final GroupAccess access;
+    private final GroupAccess access;
 
     GroupOffsets(ClusterState state, GroupShards shards, LocalShards local, ShardLeaders leaders, GroupAccess access) {
-this.access = access;
+        this.access = access;
         this.state = state;
         this.shards = shards;
         this.local = local;
@@ -46,7 +46,7 @@ this.access = access;
      * @param metadata text that the client stored with the offset; empty for none
      * @param leaderEpoch of the record before the offset, as the client named it; negative for none. Stored from feature level 2 on
      */
-public record Committed(long offset, String metadata, int leaderEpoch) {}
+    public record Committed(long offset, String metadata, int leaderEpoch) {}
 
     /** The node that coordinates a group; 0 if none does right now. Creates the place where groups are kept if there is none. */
     public CompletableFuture<Integer> coordinator(RequestContext context, String group) {
@@ -67,29 +67,40 @@ public record Committed(long offset, String metadata, int leaderEpoch) {}
      * group: it is neither forwarded nor repeated, so that it cannot take effect after a later commit.
      */
     public CompletableFuture<Void> commit(RequestContext context, String group, Map<Place, Committed> offsets) {
-try {
-GroupNames.checkGroup(group);
-access.checkMember(context, "CommitOffsets", group);
-access.checkRead(context, "CommitOffsets", topicIds(offsets.keySet()));
-offsets.values().forEach(one -> GroupNames.checkMetadata(one.metadata));
-} catch (Refusal e) { return CompletableFuture.failedFuture(e); }
-ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
-offsets.forEach((place, committed) -> seek.addOffsets(committed.offset < 0 ? forgotten(place) : row(place, committed)));
+        try {
+            GroupNames.checkGroup(group);
+            access.checkMember(context, "CommitOffsets", group);
+            access.checkRead(context, "CommitOffsets", topicIds(offsets.keySet()));
+            offsets.values().forEach(one -> GroupNames.checkMetadata(one.metadata));
+        } catch (Refusal e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
+        offsets.forEach(
+                (place, committed) -> seek.addOffsets(committed.offset < 0 ? forgotten(place) : row(place, committed)));
         return commit(group, seek.build())
                 .exceptionallyCompose(failure -> isNotFound(failure)
                         ? create(group).thenCompose(ok -> commit(group, seek.build()))
                         : CompletableFuture.failedFuture(failure));
     }
 
-    static List<Long> topicIds(Collection<Place> places) { return places.stream().map(Place::topicId).toList(); }
+    static List<Long> topicIds(Collection<Place> places) {
+        return places.stream().map(Place::topicId).toList();
+    }
 
-private OffsetRow row(Place place, Committed committed) {
-OffsetRow.Builder row = OffsetRow.newBuilder().setTopicId(place.topicId).setPartition(place.partition).setOffset(committed.offset).setMetadata(committed.metadata);
-if (committed.leaderEpoch >= 0 && state.image().supports(2)) { row.setLeaderEpoch(committed.leaderEpoch); }
-return row.build();
-}
+    private OffsetRow row(Place place, Committed committed) {
+        OffsetRow.Builder row = OffsetRow.newBuilder()
+                .setTopicId(place.topicId)
+                .setPartition(place.partition)
+                .setOffset(committed.offset)
+                .setMetadata(committed.metadata);
+        if (committed.leaderEpoch >= 0 && state.image().supports(2)) {
+            row.setLeaderEpoch(committed.leaderEpoch);
+        }
+        return row.build();
+    }
 
-private CompletableFuture<Void> commit(String group, ConsumerGroupSeek seek) {
+    private CompletableFuture<Void> commit(String group, ConsumerGroupSeek seek) {
         try {
             return local.onLeader(shards.of(group), coordinator -> coordinator.seek(group, seek))
                     .thenApply(ok -> null);
@@ -105,8 +116,8 @@ private CompletableFuture<Void> commit(String group, ConsumerGroupSeek seek) {
     }
 
     /** Forgets committed offsets of partitions that no member owns. Completes when a majority has done so. The caller asks {@link GroupAccess#checkDeleteOffsets} first. */
-public CompletableFuture<Void> forget(RequestContext context, String group, Collection<Place> places) {
-access.checkRead(context, "OffsetDelete", topicIds(places));
+    public CompletableFuture<Void> forget(RequestContext context, String group, Collection<Place> places) {
+        access.checkRead(context, "OffsetDelete", topicIds(places));
         ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
         places.forEach(place -> seek.addOffsets(forgotten(place)));
         return commit(group, seek.build());
@@ -130,8 +141,11 @@ access.checkRead(context, "OffsetDelete", topicIds(places));
         CompletableFuture<Map<Place, Committed>> found;
         try {
             access.checkDescribe(context, group);
-// A node whose metadata is out of date must not answer that there are no offsets.
-found = shards.forMember(context, group).thenCompose(shard -> leaders.describe(context, group)).thenApply(GroupOffsets::committed).thenApply(this::ofKnownTopics);
+            // A node whose metadata is out of date must not answer that there are no offsets.
+            found = shards.forMember(context, group)
+                    .thenCompose(shard -> leaders.describe(context, group))
+                    .thenApply(GroupOffsets::committed)
+                    .thenApply(this::ofKnownTopics);
         } catch (Refusal e) {
             found = CompletableFuture.failedFuture(e);
         }
@@ -141,13 +155,14 @@ found = shards.forMember(context, group).thenCompose(shard -> leaders.describe(c
     }
 
     private Map<Place, Committed> ofKnownTopics(Map<Place, Committed> offsets) {
-if (offsets.keySet().stream().anyMatch(place -> place.topicId >= state.image().nextTopicId())) {
-throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
-}
-return offsets;
-}
+        if (offsets.keySet().stream()
+                .anyMatch(place -> place.topicId >= state.image().nextTopicId())) {
+            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
+        }
+        return offsets;
+    }
 
-static Map<Place, Committed> committed(DescribeInShardResponse known) {
+    static Map<Place, Committed> committed(DescribeInShardResponse known) {
         Map<Place, Committed> offsets = new HashMap<>();
         for (int i = 0; i < known.getDescription().getPartitionsCount(); i++) {
             ConsumerGroupPartition one = known.getDescription().getPartitions(i);
@@ -156,13 +171,17 @@ static Map<Place, Committed> committed(DescribeInShardResponse known) {
                         new Place(
                                 one.getPartition().getTopicId(),
                                 one.getPartition().getPartition()),
-                        new Committed(one.getCommitted(), known.getMetadata(i), i < known.getLeaderEpochsCount() ? known.getLeaderEpochs(i) : -1));
+                        new Committed(
+                                one.getCommitted(),
+                                known.getMetadata(i),
+                                i < known.getLeaderEpochsCount() ? known.getLeaderEpochs(i) : -1));
             }
         }
         known.getOthersList()
                 .forEach(one -> offsets.put(
                         new Place(one.getTopicId(), one.getPartition()),
-                        new Committed(one.getOffset(), one.getMetadata(), one.hasLeaderEpoch() ? one.getLeaderEpoch() : -1)));
+                        new Committed(
+                                one.getOffset(), one.getMetadata(), one.hasLeaderEpoch() ? one.getLeaderEpoch() : -1)));
         return offsets;
     }
 }

@@ -1,23 +1,21 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.internal.v1.MeasureLagResponse;
-import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.Start;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.DescribeInShardResponse;
+import io.holdfast.internal.v1.MeasureLagResponse;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.ConsumerGroupPartition;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekTarget;
 import io.holdfast.v1.SoughtOffset;
+import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,16 +34,20 @@ final class GroupSeek {
 
     /** Completes with the new offsets, or with those that a seek would set. */
     CompletableFuture<List<SoughtOffset>> run(RequestContext context, SeekConsumerGroupRequest request) {
-        return leaders.describe(context, request.getName()).thenCompose(known -> plan(context, known, request))
-.thenCompose(plan -> {
-List<SoughtOffset> sought = plan.stream().map(Step::sought).toList();
-return request.getPlanOnly() || plan.isEmpty() ? CompletableFuture.completedFuture(sought) : leaders.seek(context, request.getName(), command(plan)).thenApply(ok -> sought);
-});
+        return leaders.describe(context, request.getName())
+                .thenCompose(known -> plan(context, known, request))
+                .thenCompose(plan -> {
+                    List<SoughtOffset> sought = plan.stream().map(Step::sought).toList();
+                    return request.getPlanOnly() || plan.isEmpty()
+                            ? CompletableFuture.completedFuture(sought)
+                            : leaders.seek(context, request.getName(), command(plan))
+                                    .thenApply(ok -> sought);
+                });
     }
 
     private record Step(SoughtOffset sought, String metadata) {}
 
-private CompletableFuture<List<Step>> plan(
+    private CompletableFuture<List<Step>> plan(
             RequestContext context, DescribeInShardResponse known, SeekConsumerGroupRequest request) {
         Map<GroupOffsets.Place, GroupOffsets.Committed> committed = GroupOffsets.committed(known);
         List<CompletableFuture<Step>> plan = new ArrayList<>();
@@ -61,10 +63,12 @@ private CompletableFuture<List<Step>> plan(
                         .build();
                 plan.add(lag.measure(context, partition, target.getTo(), true).thenApply(facts -> {
                     checkInLog(partition, target.getTo(), facts);
-SoughtOffset.Builder one =
+                    SoughtOffset.Builder one =
                             SoughtOffset.newBuilder().setPartition(partition).setTo(facts.getOffset());
-                    GroupOffsets.Committed before = committed.get(new GroupOffsets.Place(partition.getTopicId(), partition.getPartition()));
-return new Step((before == null ? one : one.setFrom(before.offset())).build(), target.getMetadata());
+                    GroupOffsets.Committed before =
+                            committed.get(new GroupOffsets.Place(partition.getTopicId(), partition.getPartition()));
+                    return new Step(
+                            (before == null ? one : one.setFrom(before.offset())).build(), target.getMetadata());
                 }));
             }
         }
@@ -72,19 +76,23 @@ return new Step((before == null ? one : one.setFrom(before.offset())).build(), t
     }
 
     private static void checkInLog(TopicPartition partition, Start to, MeasureLagResponse log) {
-if (to.hasOffset() && (to.getOffset() < log.getLogStartOffset() || to.getOffset() > log.getEnd())) {
-throw Refusal.of(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, "choose an offset between " + log.getLogStartOffset() + " and " + log.getEnd() + " for " + partition.getTopic() + "/" + partition.getPartition() + ", not " + to.getOffset());
-}
-}
+        if (to.hasOffset() && (to.getOffset() < log.getLogStartOffset() || to.getOffset() > log.getEnd())) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                    "choose an offset between " + log.getLogStartOffset() + " and " + log.getEnd() + " for "
+                            + partition.getTopic() + "/" + partition.getPartition() + ", not " + to.getOffset());
+        }
+    }
 
-private static ConsumerGroupSeek command(List<Step> plan) {
+    private static ConsumerGroupSeek command(List<Step> plan) {
         ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
         for (Step step : plan) {
-SoughtOffset one = step.sought();
+            SoughtOffset one = step.sought();
             seek.addOffsets(OffsetRow.newBuilder()
                     .setTopicId(one.getPartition().getTopicId())
                     .setPartition(one.getPartition().getPartition())
-                    .setOffset(one.getTo()).setMetadata(step.metadata()));
+                    .setOffset(one.getTo())
+                    .setMetadata(step.metadata()));
         }
         return seek.build();
     }

@@ -12,30 +12,41 @@ import java.util.function.Predicate;
  * starts again and groups expire later, never earlier. Not thread-safe.
  */
 final class IdleGroups {
-/** In a crowded shard. Kafka keeps the offsets of unused groups as long. */
-private static final Duration CROWDED_WITH_OFFSETS = Duration.ofDays(7);
-private static final Duration CROWDED_WITHOUT_OFFSETS = Duration.ofMinutes(1);
+    /** In a crowded shard. Kafka keeps the offsets of unused groups as long. */
+    private static final Duration CROWDED_WITH_OFFSETS = Duration.ofDays(7);
 
-private final Duration expiry;
-private Map<UnusedGroup, Long> sinceNanos = Map.of();
+    private static final Duration CROWDED_WITHOUT_OFFSETS = Duration.ofMinutes(1);
 
-/** @param expiry zero: groups expire only in a crowded shard */
-IdleGroups(Duration expiry) { this.expiry = expiry; }
+    private final Duration expiry;
+    private Map<UnusedGroup, Long> sinceNanos = Map.of();
 
-/**
- * The groups that expire now.
- *
- * @param unused all groups that may expire. The time of the others starts again
- * @param hasOffsets whether a group has offsets in a topic that exists
- */
-List<UnusedGroup> expired(List<UnusedGroup> unused, Predicate<UnusedGroup> hasOffsets, boolean isCrowded, long nowNanos) {
-Map<UnusedGroup, Long> since = new HashMap<>();
-unused.forEach(group -> since.put(group, sinceNanos.getOrDefault(group, nowNanos)));
-sinceNanos = since;
-return unused.stream().filter(group -> {
-Duration idle = Duration.ofNanos(nowNanos - since.getOrDefault(group, nowNanos));
-return (!expiry.isZero() && idle.compareTo(expiry) >= 0)
-|| (isCrowded && idle.compareTo(hasOffsets.test(group) ? CROWDED_WITH_OFFSETS : CROWDED_WITHOUT_OFFSETS) >= 0);
-}).toList();
-}
+    /** @param expiry zero: groups expire only in a crowded shard */
+    IdleGroups(Duration expiry) {
+        this.expiry = expiry;
+    }
+
+    /**
+     * The groups that expire now.
+     *
+     * @param unused all groups that may expire. The time of the others starts again
+     * @param hasOffsets whether a group has offsets in a topic that exists
+     */
+    List<UnusedGroup> expired(
+            List<UnusedGroup> unused, Predicate<UnusedGroup> hasOffsets, boolean isCrowded, long nowNanos) {
+        Map<UnusedGroup, Long> since = new HashMap<>();
+        unused.forEach(group -> since.put(group, sinceNanos.getOrDefault(group, nowNanos)));
+        sinceNanos = since;
+        return unused.stream()
+                .filter(group -> {
+                    Duration idle = Duration.ofNanos(nowNanos - since.getOrDefault(group, nowNanos));
+                    return (!expiry.isZero() && idle.compareTo(expiry) >= 0)
+                            || (isCrowded
+                                    && idle.compareTo(
+                                                    hasOffsets.test(group)
+                                                            ? CROWDED_WITH_OFFSETS
+                                                            : CROWDED_WITHOUT_OFFSETS)
+                                            >= 0);
+                })
+                .toList();
+    }
 }

@@ -16,9 +16,11 @@ final class OutsideMembers {
         hasMembers = members;
     }
 
-    boolean areIn(String group) { return hasMembers.test(group); }
+    boolean areIn(String group) {
+        return hasMembers.test(group);
+    }
 
-/** @throws Refusal if the group has such members */
+    /** @throws Refusal if the group has such members */
     void check(String group) {
         if (areIn(group)) {
             throw Refusal.of(

@@ -1,6 +1,5 @@
 package io.holdfast.node.queue;
 
-import java.util.Collections;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.CreateGroupCommand;
 import io.holdfast.internal.v1.DeleteGroupCommand;
@@ -20,6 +19,7 @@ import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.UpdateQueueGroupRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -108,22 +108,25 @@ final class QueueGroupDirectory {
         Start start = create.getConfig().getStart();
         return topic == null || !(start.hasLatest() || start.hasOffset())
                 ? CompletableFuture.completedFuture(null)
-                : ends.apply(context, topic)
-                        .thenAccept(
-                                found -> {
-if (start.hasOffset() && state.image().groups().get(topic.getName(), create.getName()) == null) { checkStart(start.getOffset(), found); }
-create.setTopicId(topic.getTopicId()).addAllEnds(found);
-});
+                : ends.apply(context, topic).thenAccept(found -> {
+                    if (start.hasOffset() && state.image().groups().get(topic.getName(), create.getName()) == null) {
+                        checkStart(start.getOffset(), found);
+                    }
+                    create.setTopicId(topic.getTopicId()).addAllEnds(found);
+                });
     }
 
     private static void checkStart(long offset, List<Long> ends) {
-long end = Collections.min(ends);
-if (offset > end) {
-throw Refusal.of(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, "start the group at an offset of at most " + end + ", not " + offset + ": partition " + ends.indexOf(end) + " ends there");
-}
-}
+        long end = Collections.min(ends);
+        if (offset > end) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                    "start the group at an offset of at most " + end + ", not " + offset + ": partition "
+                            + ends.indexOf(end) + " ends there");
+        }
+    }
 
-/**
+    /**
      * Changes the settings that the request names. Writes them only if the group has not changed since it was read; otherwise starts again.
      * Two updates of different settings therefore do not revert each other.
      */

@@ -8,7 +8,6 @@ import static io.holdfast.v1.Action.ACTION_DESCRIBE;
 import static io.holdfast.v1.Action.ACTION_OPERATE;
 import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
-import io.holdfast.v1.UpdateQueueGroupRequest;
 import io.grpc.MethodDescriptor;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Action;
@@ -34,6 +33,7 @@ import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.TopicServiceGrpc;
+import io.holdfast.v1.UpdateQueueGroupRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -105,8 +105,12 @@ final class AccessTable {
                 QueueGroupServiceGrpc.getListQueueGroupsMethod(),
                 one -> one.getTopic().isEmpty() ? List.of() : List.of(Need.topic(ACTION_DESCRIBE, one.getTopic())));
         put(QueueGroupServiceGrpc.getDescribeQueueGroupMethod(), group(ACTION_DESCRIBE, one -> one.getName()));
-        put(QueueGroupServiceGrpc.getDeleteQueueGroupMethod(), one -> moving(ACTION_DELETE, one.getTopic(), one.getName()));
-        put(QueueGroupServiceGrpc.getSeekQueueGroupMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
+        put(
+                QueueGroupServiceGrpc.getDeleteQueueGroupMethod(),
+                one -> moving(ACTION_DELETE, one.getTopic(), one.getName()));
+        put(
+                QueueGroupServiceGrpc.getSeekQueueGroupMethod(),
+                one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getExplainRecordMethod(),
                 AccessTable.<ExplainRecordRequest>topic(
@@ -118,11 +122,15 @@ final class AccessTable {
                 AccessTable.<PeekQueueGroupRequest>topic(ACTION_CONSUME, one -> one.getTopic())
                         .and(group(ACTION_DESCRIBE, one -> one.getName())));
         put(QueueGroupServiceGrpc.getPlanQueueGroupPurgeMethod(), group(ACTION_DESCRIBE, one -> one.getName()));
-        put(QueueGroupServiceGrpc.getPurgeQueueGroupMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
-        put(QueueGroupServiceGrpc.getDecideParkedRecordsMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
+        put(
+                QueueGroupServiceGrpc.getPurgeQueueGroupMethod(),
+                one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
+        put(
+                QueueGroupServiceGrpc.getDecideParkedRecordsMethod(),
+                one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
 
         // GroupAccess adds the topics of commits, and those that depend on the state of a group.
-put(ConsumerGroupServiceGrpc.getCreateConsumerGroupMethod(), group(ACTION_CREATE, one -> one.getName()));
+        put(ConsumerGroupServiceGrpc.getCreateConsumerGroupMethod(), group(ACTION_CREATE, one -> one.getName()));
         put(ConsumerGroupServiceGrpc.getHeartbeatMethod(), AccessTable::heartbeat);
         put(ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), group(ACTION_CONSUME, one -> one.getGroup()));
         put(ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), group(ACTION_CONSUME, one -> one.getGroup()));
@@ -183,15 +191,19 @@ put(ConsumerGroupServiceGrpc.getCreateConsumerGroupMethod(), group(ACTION_CREATE
     }
 
     /** A topic can delete records that all its groups have settled, so only those who may read them move a group. */
-private static List<Need> moving(Action action, String topic, String group) { return List.of(Need.group(action, group), Need.topic(ACTION_CONSUME, topic)); }
+    private static List<Need> moving(Action action, String topic, String group) {
+        return List.of(Need.group(action, group), Need.topic(ACTION_CONSUME, topic));
+    }
 
-/** A new start moves a group in the partitions in which it has not begun. */
-private static List<Need> update(UpdateQueueGroupRequest request) {
-return request.getUpdateMask().getPathsList().stream().anyMatch(path -> path.startsWith("start") || path.equals("*"))
-? moving(ACTION_ALTER, request.getTopic(), request.getName()) : List.of(Need.group(ACTION_ALTER, request.getName()));
-}
+    /** A new start moves a group in the partitions in which it has not begun. */
+    private static List<Need> update(UpdateQueueGroupRequest request) {
+        return request.getUpdateMask().getPathsList().stream()
+                        .anyMatch(path -> path.startsWith("start") || path.equals("*"))
+                ? moving(ACTION_ALTER, request.getTopic(), request.getName())
+                : List.of(Need.group(ACTION_ALTER, request.getName()));
+    }
 
-/** A topic can delete records that all its groups have read. */
+    /** A topic can delete records that all its groups have read. */
     private static List<Need> soughtTopics(SeekConsumerGroupRequest request) {
         return request.getTargetsList().stream()
                 .map(target -> Need.topic(ACTION_CONSUME, target.getTopic()))

@@ -94,9 +94,10 @@ final class PermissionOperations {
             UserChanges.checkUser(grantee);
         }
         checkMeaning(permission.getAction(), permission.getResourceType(), permission.getResource());
-if (permission.getResource().length() > RESOURCE_CHARACTERS_MAX) {
-throw Refusal.invalid("name the resource, or a prefix of its name, with at most " + RESOURCE_CHARACTERS_MAX + " characters");
-}
+        if (permission.getResource().length() > RESOURCE_CHARACTERS_MAX) {
+            throw Refusal.invalid("name the resource, or a prefix of its name, with at most " + RESOURCE_CHARACTERS_MAX
+                    + " characters");
+        }
     }
 
     private static void checkMeaning(Action action, ResourceType type, String resource) {
@@ -109,9 +110,11 @@ throw Refusal.invalid("name the resource, or a prefix of its name, with at most 
         if (resource.isEmpty() != (type == ResourceType.RESOURCE_TYPE_CLUSTER)) {
             throw Refusal.invalid("name the resource, or a prefix that ends with *; only the cluster has no name");
         }
-        
+
         // The name of a consumer group can contain a *.
-if (type != ResourceType.RESOURCE_TYPE_GROUP && resource.indexOf('*') >= 0 && resource.indexOf('*') < resource.length() - 1) {
+        if (type != ResourceType.RESOURCE_TYPE_GROUP
+                && resource.indexOf('*') >= 0
+                && resource.indexOf('*') < resource.length() - 1) {
             throw Refusal.invalid("write * only at the end of a prefix, not as in '" + resource + "'");
         }
     }

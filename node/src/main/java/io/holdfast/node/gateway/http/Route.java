@@ -71,7 +71,9 @@ record Route(MethodDescriptor call, HttpMethod method, String path, List<String>
             String value = asked.parts.get(i);
             if (part.startsWith("{") && !value.isEmpty()) {
                 // Only in a query does a plus sign stand for a space.
-variables.put(part.substring(1, part.length() - 1), QueryStringDecoder.decodeComponent(value.replace("+", "%2B")));
+                variables.put(
+                        part.substring(1, part.length() - 1),
+                        QueryStringDecoder.decodeComponent(value.replace("+", "%2B")));
             } else if (!part.equals(value)) {
                 return null;
             }

@@ -2,11 +2,11 @@ package io.holdfast.node.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.v1.ConsumerGroupOuterClass;
 import com.google.common.reflect.ClassPath;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.holdfast.v1.ConsumerGroupOuterClass;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -89,10 +89,14 @@ class RouteTest {
         }
     }
 
-@Test
-void shouldTakeAnyNameFromAPath() {
-Route describe = Route.of(ConsumerGroupOuterClass.getDescriptor().findServiceByName("ConsumerGroupService").findMethodByName("DescribeConsumerGroup")).get(0);
+    @Test
+    void shouldTakeAnyNameFromAPath() {
+        Route describe = Route.of(ConsumerGroupOuterClass.getDescriptor()
+                        .findServiceByName("ConsumerGroupService")
+                        .findMethodByName("DescribeConsumerGroup"))
+                .get(0);
 
-assertThat(describe.match(Route.Parts.of("/v1/consumerGroups/a+b%2Fc%3Ad%20%25%C3%BC"))).containsEntry("name", "a+b/c:d %ü");
-}
+        assertThat(describe.match(Route.Parts.of("/v1/consumerGroups/a+b%2Fc%3Ad%20%25%C3%BC")))
+                .containsEntry("name", "a+b/c:d %ü");
+    }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import java.util.Set;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -202,22 +202,35 @@ final class ClassicGroup {
     }
 
     /**
- * Whether a restarted process can keep its assignment. The bytes of its metadata do not tell: they also have the partitions and the
- * generation that the process knew. Only consumers have metadata with a known meaning.
- */
-private boolean wantsTheSame(Joining before, Joining now) {
-if (!before.protocolType().equals(now.protocolType()) || now.protocols().stream().noneMatch(one -> one.name().equals(protocol))) { return false; }
-if (!now.protocolType().equals(KafkaGroupAdmin.CONSUMER)) { return true; }
-Set<String> topics = now.topics();
-return topics == null ? saysTheSame(before, now) : topics.equals(before.topics()) && before.protocols().get(0).name().equals(now.protocols().get(0).name());
-}
+     * Whether a restarted process can keep its assignment. The bytes of its metadata do not tell: they also have the partitions and the
+     * generation that the process knew. Only consumers have metadata with a known meaning.
+     */
+    private boolean wantsTheSame(Joining before, Joining now) {
+        if (!before.protocolType().equals(now.protocolType())
+                || now.protocols().stream().noneMatch(one -> one.name().equals(protocol))) {
+            return false;
+        }
+        if (!now.protocolType().equals(KafkaGroupAdmin.CONSUMER)) {
+            return true;
+        }
+        Set<String> topics = now.topics();
+        return topics == null
+                ? saysTheSame(before, now)
+                : topics.equals(before.topics())
+                        && before.protocols()
+                                .get(0)
+                                .name()
+                                .equals(now.protocols().get(0).name());
+    }
 
-/** Whether a member subscribes to a topic, or may do so because its subscription is not known. */
-boolean mayRead(String topic) {
-return members.values().stream().map(one -> one.said.topics()).anyMatch(topics -> topics == null || topics.contains(topic));
-}
+    /** Whether a member subscribes to a topic, or may do so because its subscription is not known. */
+    boolean mayRead(String topic) {
+        return members.values().stream()
+                .map(one -> one.said.topics())
+                .anyMatch(topics -> topics == null || topics.contains(topic));
+    }
 
-private static boolean saysTheSame(Joining before, Joining now) {
+    private static boolean saysTheSame(Joining before, Joining now) {
         if (before.protocols().size() != now.protocols().size()) {
             return false;
         }

@@ -1,14 +1,13 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.message.ConsumerProtocolSubscription;
-import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.Set;
-import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ConsumerProtocolSubscription;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.jspecify.annotations.Nullable;
 
 /** A member of a {@link ClassicGroup}, which is the only one to change it. */
@@ -30,17 +29,26 @@ final class ClassicMember {
             long sessionNanos,
             long rebalanceNanos) {
         /** The topics that the member subscribes to; null if it is not a consumer, or its metadata cannot be read. */
-@Nullable Set<String> topics() {
-if (!protocolType.equals(KafkaGroupAdmin.CONSUMER)) { return null; }
-Set<String> topics = new HashSet<>();
-try {
-// Later versions only add fields, so the first version reads the topics of all.
-protocols.forEach(one -> topics.addAll(new ConsumerProtocolSubscription(new ByteBufferAccessor(ByteBuffer.wrap(one.metadata).position(Short.BYTES)), (short) 0).topics()));
-} catch (RuntimeException unreadable) { return null; }
-return topics;
-}
+        @Nullable
+        Set<String> topics() {
+            if (!protocolType.equals(KafkaGroupAdmin.CONSUMER)) {
+                return null;
+            }
+            Set<String> topics = new HashSet<>();
+            try {
+                // Later versions only add fields, so the first version reads the topics of all.
+                protocols.forEach(one -> topics.addAll(new ConsumerProtocolSubscription(
+                                new ByteBufferAccessor(
+                                        ByteBuffer.wrap(one.metadata).position(Short.BYTES)),
+                                (short) 0)
+                        .topics()));
+            } catch (RuntimeException unreadable) {
+                return null;
+            }
+            return topics;
+        }
 
-/** Memory that this takes, about. */
+        /** Memory that this takes, about. */
         long bytes() {
             return memberId.length()
                     + (instanceId == null ? 0 : instanceId.length())

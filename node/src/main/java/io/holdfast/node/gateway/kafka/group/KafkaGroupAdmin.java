@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.CoordinatedGroups;
@@ -10,17 +9,14 @@ import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.share.KafkaShareGroups;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.DeleteConsumerGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupResponse;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.QueueGroupServiceGrpc;
-import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -137,7 +133,7 @@ public final class KafkaGroupAdmin {
 
     private CompletableFuture<DeletableGroupResult> delete(RequestContext context, String group) {
         DeletableGroupResult result = new DeletableGroupResult().setGroupId(group);
-        
+
         return operations
                 .call(
                         context,
@@ -155,8 +151,10 @@ public final class KafkaGroupAdmin {
                 })
                 .handle((ok, failure) -> {
                     short error = failure == null ? KafkaErrors.NONE : KafkaErrors.ofGroupAdmin(failure);
-                    if (error == KafkaErrors.GROUP_ID_NOT_FOUND && members.view(group) != null) { return result.setErrorCode(KafkaErrors.NON_EMPTY_GROUP); }
-boolean isNothingStored = error == KafkaErrors.NONE || error == KafkaErrors.GROUP_ID_NOT_FOUND;
+                    if (error == KafkaErrors.GROUP_ID_NOT_FOUND && members.view(group) != null) {
+                        return result.setErrorCode(KafkaErrors.NON_EMPTY_GROUP);
+                    }
+                    boolean isNothingStored = error == KafkaErrors.NONE || error == KafkaErrors.GROUP_ID_NOT_FOUND;
                     return isNothingStored && members.forgetEmpty(group) ? result : result.setErrorCode(error);
                 });
     }
@@ -185,7 +183,7 @@ boolean isNothingStored = error == KafkaErrors.NONE || error == KafkaErrors.GROU
         return known.thenCompose(found -> {
                     List<Place> places = new ArrayList<>();
                     OffsetDeleteResponseData response = new OffsetDeleteResponseData();
-                    
+
                     for (OffsetDeleteRequestTopic topic : request.topics()) {
                         boolean isRead = members.isRead(group, topic.name())
                                 || (found.getMembersCount() > 0

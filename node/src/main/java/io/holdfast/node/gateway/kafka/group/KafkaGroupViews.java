@@ -7,10 +7,8 @@ import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
@@ -42,7 +40,6 @@ public final class KafkaGroupViews {
     /** From this version on, a group that does not exist is an error. */
     private static final short SAYS_NOT_FOUND = 6;
 
-    
     private final KafkaGroups classic;
     private final KafkaMembers members;
     private final CoordinatedGroups groups;
@@ -55,7 +52,7 @@ public final class KafkaGroupViews {
             KafkaMembers members,
             CoordinatedGroups groups,
             KafkaPermissions permissions) {
-        
+
         this.classic = classic;
         this.members = members;
         this.groups = groups;

@@ -1,21 +1,19 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.node.consumer.GroupNames;
-import io.holdfast.consensus.Refusal;
 import com.google.common.net.HostAndPort;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.consumer.CoordinatedGroups;
+import io.holdfast.node.consumer.GroupNames;
 import io.holdfast.node.consumer.GroupOffsets;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -142,18 +140,25 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     /** Whether a member of a group may subscribe to a topic. */
-synchronized boolean isRead(String name, String topic) {
-ClassicGroup group = groups.get(name);
-return group != null && group.mayRead(topic);
-}
+    synchronized boolean isRead(String name, String topic) {
+        ClassicGroup group = groups.get(name);
+        return group != null && group.mayRead(topic);
+    }
 
-/** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
+    /** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
     short refusal(RequestContext context, String call, String group) {
-if (!coordinated.access().permitsMember(context, call, group)) { return KafkaErrors.GROUP_AUTHORIZATION_FAILED; }
-try { GroupNames.checkGroup(group); return KafkaErrors.NONE; } catch (Refusal e) { return KafkaErrors.INVALID_GROUP_ID; }
-}
+        if (!coordinated.access().permitsMember(context, call, group)) {
+            return KafkaErrors.GROUP_AUTHORIZATION_FAILED;
+        }
+        try {
+            GroupNames.checkGroup(group);
+            return KafkaErrors.NONE;
+        } catch (Refusal e) {
+            return KafkaErrors.INVALID_GROUP_ID;
+        }
+    }
 
-public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
+    public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
             RequestContext context, FindCoordinatorRequestData request, short version) {
         List<String> keys = version >= SEVERAL_KEYS ? request.coordinatorKeys() : List.of(request.key());
         List<CompletableFuture<Coordinator>> found = keys.stream()
@@ -193,7 +198,7 @@ public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
     public CompletableFuture<JoinGroupResponseData> join(
             RequestContext context, JoinGroupRequestData request, short version, String clientId) {
         String memberId = request.memberId();
-        
+
         short refusal = refusal(context, "Heartbeat", request.groupId());
         if (refusal == KafkaErrors.NONE && request.sessionTimeoutMs() > SESSION_MS_MAX) {
             refusal = KafkaErrors.INVALID_SESSION_TIMEOUT;
@@ -316,10 +321,11 @@ public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
         if (refusal != KafkaErrors.NONE) {
             return response.setErrorCode(refusal);
         }
-        if (!offsets.isCoordinatedHere(request.groupId())) { // clients look for the coordinator only after an error of the whole request
-return response.setErrorCode(KafkaErrors.NOT_COORDINATOR);
-}
-if (version < SEVERAL_MEMBERS) {
+        if (!offsets.isCoordinatedHere(
+                request.groupId())) { // clients look for the coordinator only after an error of the whole request
+            return response.setErrorCode(KafkaErrors.NOT_COORDINATOR);
+        }
+        if (version < SEVERAL_MEMBERS) {
             response.setErrorCode(leave(request.groupId(), request.memberId(), null));
         } else {
             request.members()

@@ -1,22 +1,20 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.node.consumer.GroupNames;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.CoordinatedGroups;
+import io.holdfast.node.consumer.GroupNames;
 import io.holdfast.node.consumer.GroupOffsets.Place;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.AssignedPartition;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.ErrorReason;
@@ -134,7 +132,7 @@ public final class KafkaMembers {
         CompletableFuture<ConsumerGroupHeartbeatResponseData> answer;
         try {
             GroupNames.checkMember(request.groupId(), member);
-groups.access().checkMember(context, "Heartbeat", request.groupId());
+            groups.access().checkMember(context, "Heartbeat", request.groupId());
             answer = request.memberEpoch() < 0
                     ? leave(context, request, member)
                     : stay(context, request, new Name(request.groupId(), member), clientId);
@@ -157,7 +155,8 @@ groups.access().checkMember(context, "Heartbeat", request.groupId());
         };
     }
 
-    private CompletableFuture<ConsumerGroupHeartbeatResponseData> leave(RequestContext context, ConsumerGroupHeartbeatRequestData request, String member) {
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> leave(
+            RequestContext context, ConsumerGroupHeartbeatRequestData request, String member) {
         members.invalidate(new Name(request.groupId(), member));
         return groups.leave(context, request.groupId(), member, request.memberEpoch() == LEAVES_FOR_A_WHILE)
                 .thenApply(ok -> new ConsumerGroupHeartbeatResponseData()
@@ -173,8 +172,7 @@ groups.access().checkMember(context, "Heartbeat", request.groupId());
                     .setMemberId(name.member)
                     .setErrorCode(KafkaErrors.NOT_COORDINATOR));
         }
-        if (!said.topics.stream()
-                .allMatch(topic -> groups.access().permitsRead(context, "Heartbeat", topic))) {
+        if (!said.topics.stream().allMatch(topic -> groups.access().permitsRead(context, "Heartbeat", topic))) {
             return CompletableFuture.completedFuture(new ConsumerGroupHeartbeatResponseData()
                     .setMemberId(name.member)
                     .setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
@@ -245,7 +243,7 @@ groups.access().checkMember(context, "Heartbeat", request.groupId());
         Set<String> topics = new TreeSet<>(said.topics);
         if (said.pattern != null) {
             for (TopicRow topic : node.state().image().topics().values()) {
-                
+
                 if (!SystemTopics.isSystem(topic.getName())
                         && groups.access().mayRead(context, topic.getName())
                         && said.pattern.matches(topic.getName())) {

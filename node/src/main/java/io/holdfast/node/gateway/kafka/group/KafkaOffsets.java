@@ -1,19 +1,16 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.node.consumer.GroupNames;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.CoordinatedGroups;
+import io.holdfast.node.consumer.GroupNames;
 import io.holdfast.node.consumer.GroupOffsets;
 import io.holdfast.node.consumer.GroupOffsets.Committed;
 import io.holdfast.node.consumer.GroupOffsets.Place;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
-import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaOffsets {
     private static final short SEVERAL_GROUPS = 8;
     /** Before this version, a response has no error of its own: only its partitions have. */
-private static final short ERROR_OF_GROUP = 2;
+    private static final short ERROR_OF_GROUP = 2;
 
     private final NodeContext node;
     private final GroupOffsets offsets;
@@ -95,13 +92,19 @@ private static final short ERROR_OF_GROUP = 2;
             return CompletableFuture.completedFuture(all(committed, refusal));
         }
         return (known.isEmpty()
-                        ? offsets.commit(context, request.groupId(), committed).thenApply(ok -> all(committed, KafkaErrors.NONE))
+                        ? offsets.commit(context, request.groupId(), committed)
+                                .thenApply(ok -> all(committed, KafkaErrors.NONE))
                         : writeOfMember(context, request, committed))
                 .exceptionally(failure -> all(committed, KafkaErrors.ofGroup(failure)));
     }
 
     private static short check(OffsetCommitRequestPartition asked) {
-        try { GroupNames.checkMetadata(metadata(asked)); return KafkaErrors.NONE; } catch (Refusal e) { return KafkaErrors.OFFSET_METADATA_TOO_LARGE; }
+        try {
+            GroupNames.checkMetadata(metadata(asked));
+            return KafkaErrors.NONE;
+        } catch (Refusal e) {
+            return KafkaErrors.OFFSET_METADATA_TOO_LARGE;
+        }
     }
 
     private static String metadata(OffsetCommitRequestPartition asked) {
@@ -114,7 +117,8 @@ private static final short ERROR_OF_GROUP = 2;
         return errors;
     }
 
-    private CompletableFuture<Map<Place, Short>> writeOfMember(RequestContext context, OffsetCommitRequestData request, Map<Place, Committed> committed) {
+    private CompletableFuture<Map<Place, Short>> writeOfMember(
+            RequestContext context, OffsetCommitRequestData request, Map<Place, Committed> committed) {
         String group = request.groupId();
         String member = request.memberId();
         Map<Place, Short> errors = all(committed, KafkaErrors.NONE);
@@ -139,14 +143,15 @@ private static final short ERROR_OF_GROUP = 2;
                 });
     }
 
-    private boolean mayRead(RequestContext context, String topic) { return coordinated.access().mayRead(context, topic); }
+    private boolean mayRead(RequestContext context, String topic) {
+        return coordinated.access().mayRead(context, topic);
+    }
 
-private OffsetCommitResponseData committed(
+    private OffsetCommitResponseData committed(
             RequestContext context, OffsetCommitRequestData request, Map<Place, Short> errors) {
         OffsetCommitResponseData response = new OffsetCommitResponseData();
         for (OffsetCommitRequestTopic topic : request.topics()) {
-            boolean mayRead =
-                    coordinated.access().permitsRead(context, "CommitOffsets", topic.name());
+            boolean mayRead = coordinated.access().permitsRead(context, "CommitOffsets", topic.name());
             TopicRow row = node.state().image().topic(topic.name());
             OffsetCommitResponseTopic answers = new OffsetCommitResponseTopic().setName(topic.name());
             response.topics().add(answers);
@@ -185,7 +190,9 @@ private OffsetCommitResponseData committed(
                                         .setName(one.name())
                                         .setPartitionIndexes(one.partitionIndexes()))
                                 .toList());
-        return fetch(context, only).thenApply(found -> version < ERROR_OF_GROUP ? withErrorInPartitions(only, found) : found).thenApply(found -> new OffsetFetchResponseData()
+        return fetch(context, only)
+                .thenApply(found -> version < ERROR_OF_GROUP ? withErrorInPartitions(only, found) : found)
+                .thenApply(found -> new OffsetFetchResponseData()
                         .setErrorCode(found.errorCode())
                         .setTopics(found.topics().stream()
                                 .map(topic -> new OffsetFetchResponseTopic()
@@ -194,24 +201,36 @@ private OffsetCommitResponseData committed(
                                                 .map(one -> new OffsetFetchResponsePartition()
                                                         .setPartitionIndex(one.partitionIndex())
                                                         .setCommittedOffset(one.committedOffset())
-                                                        .setCommittedLeaderEpoch(one.committedLeaderEpoch()).setErrorCode(one.errorCode()).setMetadata(one.metadata()))
+                                                        .setCommittedLeaderEpoch(one.committedLeaderEpoch())
+                                                        .setErrorCode(one.errorCode())
+                                                        .setMetadata(one.metadata()))
                                                 .toList()))
                                 .toList()));
     }
 
     /** Without an error, a client would conclude that there is no committed offset, and skip records. */
-private static OffsetFetchResponseGroup withErrorInPartitions(OffsetFetchRequestGroup request, OffsetFetchResponseGroup found) {
-return found.errorCode() == KafkaErrors.NONE || request.topics() == null ? found
-: new OffsetFetchResponseGroup().setTopics(request.topics().stream().map(topic -> failed(topic, found.errorCode())).toList());
-}
+    private static OffsetFetchResponseGroup withErrorInPartitions(
+            OffsetFetchRequestGroup request, OffsetFetchResponseGroup found) {
+        return found.errorCode() == KafkaErrors.NONE || request.topics() == null
+                ? found
+                : new OffsetFetchResponseGroup()
+                        .setTopics(request.topics().stream()
+                                .map(topic -> failed(topic, found.errorCode()))
+                                .toList());
+    }
 
-private static OffsetFetchResponseTopics failed(OffsetFetchRequestData.OffsetFetchRequestTopics topic, short error) {
-return new OffsetFetchResponseTopics().setName(topic.name()).setPartitions(topic.partitionIndexes().stream().map(one -> partition(one, null).setErrorCode(error)).toList());
-}
+    private static OffsetFetchResponseTopics failed(
+            OffsetFetchRequestData.OffsetFetchRequestTopics topic, short error) {
+        return new OffsetFetchResponseTopics()
+                .setName(topic.name())
+                .setPartitions(topic.partitionIndexes().stream()
+                        .map(one -> partition(one, null).setErrorCode(error))
+                        .toList());
+    }
 
-private CompletableFuture<OffsetFetchResponseGroup> fetch(RequestContext context, OffsetFetchRequestGroup request) {
-OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
-return offsets.committed(context, request.groupId()).handle((known, failure) -> {
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(RequestContext context, OffsetFetchRequestGroup request) {
+        OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
+        return offsets.committed(context, request.groupId()).handle((known, failure) -> {
             if (failure != null) {
                 return response.setErrorCode(KafkaErrors.ofGroup(failure));
             }
@@ -230,10 +249,10 @@ return offsets.committed(context, request.groupId()).handle((known, failure) -> 
             }
             request.topics().forEach(topic -> {
                 if (!coordinated.access().permitsPosition(context, "DescribeConsumerGroup", topic.name())) {
-response.topics().add(failed(topic, KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
-return;
-}
-TopicRow row = node.state().image().topic(topic.name());
+                    response.topics().add(failed(topic, KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
+                    return;
+                }
+                TopicRow row = node.state().image().topic(topic.name());
                 long id = row == null ? 0 : row.getTopicId();
                 response.topics()
                         .add(new OffsetFetchResponseTopics()
@@ -250,7 +269,8 @@ TopicRow row = node.state().image().topic(topic.name());
     private static OffsetFetchResponsePartitions partition(int partition, @Nullable Committed committed) {
         return new OffsetFetchResponsePartitions()
                 .setPartitionIndex(partition)
-                .setCommittedOffset(committed == null ? -1 : committed.offset()).setCommittedLeaderEpoch(committed == null ? -1 : committed.leaderEpoch())
+                .setCommittedOffset(committed == null ? -1 : committed.offset())
+                .setCommittedLeaderEpoch(committed == null ? -1 : committed.leaderEpoch())
                 .setMetadata(committed == null ? "" : committed.metadata());
     }
 }

@@ -1,21 +1,19 @@
 package io.holdfast.node.gateway.kafka.share;
 
-import io.holdfast.node.consumer.GroupAccess;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.consumer.GroupAccess;
 import io.holdfast.node.consumer.GroupOffsets;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.queue.GroupConfigs;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ResourceType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +52,7 @@ public final class KafkaShareGroups {
 
     private final NodeContext node;
     private final GroupOffsets offsets;
-private final GroupAccess access;
+    private final GroupAccess access;
     private final KafkaTopicIds ids;
     private final KafkaPermissions permissions;
     private final Cache<Name, Said> members = CacheBuilder.newBuilder()
@@ -79,7 +77,7 @@ private final GroupAccess access;
             int epoch) {}
 
     public KafkaShareGroups(NodeContext node, GroupOffsets offsets, GroupAccess access, KafkaPermissions permissions) {
-this.access = access;
+        this.access = access;
         this.node = node;
         this.offsets = offsets;
         this.ids = new KafkaTopicIds(node.state());
@@ -95,8 +93,7 @@ this.access = access;
         }
         if (request.subscribedTopicNames() != null
                 && !request.subscribedTopicNames().stream()
-                        .allMatch(topic ->
-                                access.permitsRead(context, "Poll", topic))) {
+                        .allMatch(topic -> access.permitsRead(context, "Poll", topic))) {
             return response.setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
         }
         List<String> subscribed = request.subscribedTopicNames();

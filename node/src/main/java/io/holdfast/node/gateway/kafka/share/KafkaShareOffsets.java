@@ -1,9 +1,8 @@
 package io.holdfast.node.gateway.kafka.share;
 
-import io.holdfast.v1.ItemError;
-import io.holdfast.node.consumer.GroupAccess;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.consumer.GroupAccess;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
@@ -12,9 +11,9 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.DescribeQueueGroupRequest;
+import io.holdfast.v1.ItemError;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueuePartition;
-import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.SeekQueueGroupRequest;
 import io.holdfast.v1.Start;
 import java.util.ArrayList;
@@ -44,10 +43,11 @@ public final class KafkaShareOffsets {
     private final GatewayOperations operations;
     private final KafkaShareGroups groups;
     private final GroupAccess access;
-private final KafkaTopicIds ids;
+    private final KafkaTopicIds ids;
 
-    public KafkaShareOffsets(NodeContext node, GatewayOperations operations, KafkaShareGroups groups, GroupAccess access) {
-this.access = access;
+    public KafkaShareOffsets(
+            NodeContext node, GatewayOperations operations, KafkaShareGroups groups, GroupAccess access) {
+        this.access = access;
         this.node = node;
         this.operations = operations;
         this.groups = groups;
@@ -56,9 +56,7 @@ this.access = access;
 
     private Uuid id(RequestContext context, String topic) {
         TopicRow row = node.state().image().topic(topic);
-        return row != null && access.maySeeTopic(context, topic)
-                ? ids.of(row)
-                : Uuid.ZERO_UUID;
+        return row != null && access.maySeeTopic(context, topic) ? ids.of(row) : Uuid.ZERO_UUID;
     }
 
     public CompletableFuture<DescribeShareGroupOffsetsResponseData> describe(
@@ -144,11 +142,13 @@ this.access = access;
                         .call(context, QueueGroupServiceGrpc.getSeekQueueGroupMethod(), seek)
                         .handle((ok, failure) -> {
                             if (failure != null) {
-                                answer.setErrorCode(code(context, topic.topicName(), failure)).setErrorMessage(KafkaErrors.message(failure));
-} else if (ok.getPartitions(0).hasError()) {
-ItemError error = ok.getPartitions(0).getError();
-answer.setErrorCode(KafkaErrors.ofGroupItem(error.getReason(), error.getOutcome())).setErrorMessage(error.getMessage());
-}
+                                answer.setErrorCode(code(context, topic.topicName(), failure))
+                                        .setErrorMessage(KafkaErrors.message(failure));
+                            } else if (ok.getPartitions(0).hasError()) {
+                                ItemError error = ok.getPartitions(0).getError();
+                                answer.setErrorCode(KafkaErrors.ofGroupItem(error.getReason(), error.getOutcome()))
+                                        .setErrorMessage(error.getMessage());
+                            }
                             return null;
                         }));
             }
@@ -182,9 +182,11 @@ answer.setErrorCode(KafkaErrors.ofGroupItem(error.getReason(), error.getOutcome(
                                 .setErrorMessage(KafkaErrors.message(failure)));
     }
 
-/** Says which of the two permissions is missing. */
-private short code(RequestContext context, String topic, Throwable failure) {
-short code = KafkaErrors.ofGroupItem(failure);
-return code == KafkaErrors.GROUP_AUTHORIZATION_FAILED && !access.mayRead(context, topic) ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED : code;
-}
+    /** Says which of the two permissions is missing. */
+    private short code(RequestContext context, String topic, Throwable failure) {
+        short code = KafkaErrors.ofGroupItem(failure);
+        return code == KafkaErrors.GROUP_AUTHORIZATION_FAILED && !access.mayRead(context, topic)
+                ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED
+                : code;
+    }
 }

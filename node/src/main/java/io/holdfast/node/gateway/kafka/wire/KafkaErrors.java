@@ -69,12 +69,12 @@ public final class KafkaErrors {
 
     private static final int MESSAGE_CHARACTERS_MAX = 4_000;
 
-private KafkaErrors() {}
+    private KafkaErrors() {}
 
     /** The text that goes with a code. */
     public static String message(Throwable failure) {
         // A message can repeat a name from the request, and a longer text cannot be encoded.
-return Ascii.truncate(Errors.refusal(failure).message(), MESSAGE_CHARACTERS_MAX, "...");
+        return Ascii.truncate(Errors.refusal(failure).message(), MESSAGE_CHARACTERS_MAX, "...");
     }
 
     /** For calls about the cluster, and for those that operators make about groups. */
@@ -84,21 +84,25 @@ return Ascii.truncate(Errors.refusal(failure).message(), MESSAGE_CHARACTERS_MAX,
     }
 
     /** For a topic or partition in what operators do with a group. */
-public static short ofGroupItem(Throwable failure) {
-Refusal refusal = Errors.refusal(failure);
-return ofGroupItem(refusal.reason(), refusal.outcome());
-}
+    public static short ofGroupItem(Throwable failure) {
+        Refusal refusal = Errors.refusal(failure);
+        return ofGroupItem(refusal.reason(), refusal.outcome());
+    }
 
-public static short ofGroupItem(ErrorReason reason, WriteOutcome outcome) {
-short code = of(reason, outcome);
-return switch (code) {
-case GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, UNKNOWN_TOPIC_OR_PARTITION, OFFSET_OUT_OF_RANGE, INVALID_REQUEST -> code;
-case TOPIC_AUTHORIZATION_FAILED -> GROUP_AUTHORIZATION_FAILED;
-default -> NOT_COORDINATOR;
-};
-}
+    public static short ofGroupItem(ErrorReason reason, WriteOutcome outcome) {
+        short code = of(reason, outcome);
+        return switch (code) {
+            case GROUP_ID_NOT_FOUND,
+                    NON_EMPTY_GROUP,
+                    UNKNOWN_TOPIC_OR_PARTITION,
+                    OFFSET_OUT_OF_RANGE,
+                    INVALID_REQUEST -> code;
+            case TOPIC_AUTHORIZATION_FAILED -> GROUP_AUTHORIZATION_FAILED;
+            default -> NOT_COORDINATOR;
+        };
+    }
 
-/** For what operators do with a group. */
+    /** For what operators do with a group. */
     public static short ofGroupAdmin(Throwable failure) {
         short code = of(failure);
         return switch (code) {

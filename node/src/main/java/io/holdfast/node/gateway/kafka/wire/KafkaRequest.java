@@ -58,7 +58,7 @@ public record KafkaRequest(
 
     /** The response with its length. It refers to the records instead of copying them, and need not be released. */
     public ByteBuf response(ApiMessage response) {
-OldVersions.adapt(response, version);
+        OldVersions.adapt(response, version);
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(correlationId);
         short headerVersion = api.responseHeader(version);
         ObjectSerializationCache cache = new ObjectSerializationCache();
