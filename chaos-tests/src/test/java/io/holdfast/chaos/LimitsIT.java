@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
@@ -15,6 +16,7 @@ import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.RecordPosition;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
@@ -26,12 +28,15 @@ import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.Record;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.Settlement;
 import io.holdfast.v1.Start;
@@ -47,6 +52,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -114,6 +120,44 @@ class LimitsIT {
     private static void assertTooLarge(PublishStreamResponse response) {
         assertThat(response.getError().getReason()).isEqualTo(io.holdfast.v1.ErrorReason.ERROR_REASON_RECORD_TOO_LARGE);
         assertThat(response.getError().getOutcome()).isEqualTo(io.holdfast.v1.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);
+    }
+
+    // ---- limits of topics
+
+    @Test
+    void shouldAcceptLargerRecordsIfTheTopicSaysSo() {
+        client.topics()
+                .create("wide", TopicConfig.builder().maxMessageBytes(1_600_000).build());
+        byte[] value = new byte[1_500_000];
+        try (Producer producer = client.newProducer()) {
+            assertThat(producer.send(ProducerRecord.of("wide", null, value))).succeedsWithin(TestCluster.PATIENCE);
+        }
+        assertThat(publish("wide", value.length).getResults(0).hasOffset()).isTrue();
+        assertThatThrownBy(() -> publish("wide", 1_600_001)).hasMessageContaining("the limit is 1600000");
+    }
+
+    @Test
+    void shouldRefuseOnlyTheRecordThatIsTooLargeForItsTopic() {
+        client.topics()
+                .create("narrow", TopicConfig.builder().maxMessageBytes(1000).build());
+        try (Producer producer = client.newProducer()) {
+            List<CompletableFuture<RecordPosition>> sent = Stream.of(600, 600, 1001, 600)
+                    .map(bytes -> producer.send(ProducerRecord.of("narrow", new byte[1], new byte[bytes])))
+                    .toList();
+            producer.flush();
+            assertThat(sent)
+                    .extracting(CompletableFuture::isCompletedExceptionally)
+                    .containsExactly(false, false, true, false);
+        }
+        assertThatThrownBy(() -> publish("narrow", 990)).hasMessageContaining("maximum message size");
+    }
+
+    private static PublishResponse publish(String topic, int bytes) {
+        return LogServiceGrpc.newBlockingStub(HOLDFAST.channel())
+                .publish(PublishRequest.newBuilder()
+                        .setTopic(topic)
+                        .addRecords(Record.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])))
+                        .build());
     }
 
     // ---- records that a client refuses itself

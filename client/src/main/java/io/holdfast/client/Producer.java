@@ -107,6 +107,9 @@ public final class Producer implements AutoCloseable {
                             + asked);
         }
         SizeLimits limits = routes.limits();
+        if (log.sizeInBytes() > limits.recordBytes()) {
+            limits = limits.raisedBy(routes.ranges(record.topic()).batchBytesMax());
+        }
         try {
             limits.check(log);
         } catch (HoldfastException tooLarge) {

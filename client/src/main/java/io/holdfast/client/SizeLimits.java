@@ -24,6 +24,15 @@ record SizeLimits(int recordBytes, int batchBytes) {
         return told <= 0 ? Integer.MAX_VALUE : told;
     }
 
+    /**
+     * The limits for a topic that may accept larger records than others. A lower limit of a topic counts compressed bytes, so nodes check it.
+     *
+     * @param topicBytes {@link Integer#MAX_VALUE} if the topic has no limit of its own
+     */
+    SizeLimits raisedBy(int topicBytes) {
+        return topicBytes == Integer.MAX_VALUE ? this : new SizeLimits(Math.max(recordBytes, topicBytes), batchBytes);
+    }
+
     /** @throws HoldfastException if nodes do not accept the record */
     void check(LogRecord record) {
         long bytes = record.sizeInBytes();

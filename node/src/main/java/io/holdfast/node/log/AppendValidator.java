@@ -188,8 +188,8 @@ public final class AppendValidator {
     }
 
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */
-    void checkRecordSize(long bytes) {
-        check.checkRecord(bytes);
+    void checkRecordSize(GroupId group, long bytes) {
+        check.checkRecord(state.image(), group, bytes);
     }
 
     private BatchAppend.@Nullable Sequence checkSequence(RecordBatch batch, @Nullable Sequence sequence) {

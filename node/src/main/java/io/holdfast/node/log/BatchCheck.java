@@ -83,8 +83,8 @@ final class BatchCheck {
     }
 
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */
-    void checkRecord(long bytes) {
-        checkRecord(MessageLimits.of(TopicConfig.getDefaultInstance(), limits), bytes);
+    void checkRecord(MetadataImage image, GroupId group, long bytes) {
+        checkRecord(limitsOf(image, group), bytes);
     }
 
     private static void checkRecord(MessageLimits topic, long bytes) {

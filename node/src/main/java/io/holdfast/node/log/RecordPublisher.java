@@ -175,7 +175,7 @@ final class RecordPublisher {
         long nowMs = System.currentTimeMillis();
         List<Record> records = request.getRecordsList();
         List<LogRecord> logRecords =
-                records.stream().map(record -> checked(record, nowMs)).toList();
+                records.stream().map(record -> checked(group, record, nowMs)).toList();
         if (terms.expectedOffset() != null && records.stream().anyMatch(Record::hasDeliverAt)) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
@@ -212,9 +212,9 @@ final class RecordPublisher {
         });
     }
 
-    private LogRecord checked(Record record, long nowMs) {
+    private LogRecord checked(GroupId group, Record record, long nowMs) {
         LogRecord log = RecordConversion.toLog(record, nowMs);
-        appends.checkRecordSize(log.sizeInBytes());
+        appends.checkRecordSize(group, log.sizeInBytes());
         return log;
     }
 
