@@ -68,6 +68,9 @@ export function time(value) {
     return '';
   }
   const date = new Date(value);
+  if (Number.isNaN(date.getTime())) {
+    return value; // a producer can choose a year that browsers do not have
+  }
   const passed = (Date.now() - date.getTime()) / 1000;
   const text = Math.abs(passed) < 1 ? 'now' : passed > 0 ? `${duration(passed)} ago` : `in ${duration(-passed)}`;
   return html`<time datetime=${date.toISOString()} title=${exactTime.format(date)}>${text}</time>`;

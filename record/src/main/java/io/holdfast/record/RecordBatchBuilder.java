@@ -55,7 +55,7 @@ public final class RecordBatchBuilder {
     }
 
     /** Adds a record with this offset delta, which must be higher than that of the previous record. */
-    void add(int offsetDelta, LogRecord record) {
+    public void add(int offsetDelta, LogRecord record) {
         if (count == 0) {
             baseTimestamp = record.timestampMs();
         }

@@ -1,12 +1,8 @@
 package io.holdfast.cli.backup;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
-import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ScheduledRecord;
-import io.holdfast.record.RecordHeader;
-import io.holdfast.v1.Header;
-import io.holdfast.v1.Record;
+import io.holdfast.client.grpc.RecordMessages;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,30 +21,11 @@ final class ScheduledFile {
                     .setScheduleId(one.id())
                     .setPartition(one.partition())
                     .setDeliverAt(Timestamps.fromMillis(one.deliverAt().toEpochMilli()))
-                    .setRecord(encode(one.record()))
+                    .setRecord(RecordMessages.asStored(one.record()))
                     .build()
                     .writeDelimitedTo(bytes);
         }
         return bytes.toByteArray();
-    }
-
-    private static Record encode(ProducerRecord record) {
-        Record.Builder message = Record.newBuilder().setEventTime(Timestamps.fromMillis(record.timestampMs()));
-        byte[] key = record.key();
-        if (key != null) {
-            message.setKey(ByteString.copyFrom(key));
-        }
-        byte[] value = record.value();
-        if (value != null) {
-            message.setValue(ByteString.copyFrom(value));
-        }
-        for (RecordHeader header : record.headers()) {
-            byte[] content = header.value();
-            message.addHeaders(Header.newBuilder()
-                    .setName(header.name())
-                    .setValue(content == null ? ByteString.EMPTY : ByteString.copyFrom(content)));
-        }
-        return message.build();
     }
 
     /** @param count number of records */
@@ -61,21 +38,8 @@ final class ScheduledFile {
                     one.getScheduleId(),
                     one.getPartition(),
                     Instant.ofEpochMilli(Timestamps.toMillis(one.getDeliverAt())),
-                    decode(topic, one.getPartition(), one.getRecord())));
+                    RecordMessages.fromProto(topic, one.getPartition(), one.getRecord())));
         }
         return records;
-    }
-
-    private static ProducerRecord decode(String topic, int partition, Record record) {
-        return new ProducerRecord(
-                topic,
-                partition,
-                record.hasKey() ? record.getKey().toByteArray() : null,
-                record.hasValue() ? record.getValue().toByteArray() : null,
-                record.getHeadersList().stream()
-                        .map(header -> new RecordHeader(
-                                header.getName(), header.getValue().toByteArray()))
-                        .toList(),
-                Timestamps.toMillis(record.getEventTime()));
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.node.log;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Headers;
@@ -28,10 +27,16 @@ public final class RecordConversion {
 
     private RecordConversion() {}
 
+    /** The record that {@link #toApi} has converted. */
+    public static LogRecord ofStored(Record record) {
+        return toLog(record, 0);
+    }
+
+    /** @param nowMs the time of a record that has none */
     static LogRecord toLog(Record record, long nowMs) {
         List<RecordHeader> headers = new ArrayList<>(record.getHeadersCount());
         for (Header header : record.getHeadersList()) {
-            headers.add(new RecordHeader(header.getName(), header.getValue().toByteArray()));
+            headers.add(toLog(header));
         }
         if (record.hasTtl()) {
             headers.add(new RecordHeader(HeaderNames.TTL_MS, ttl(record).getBytes(StandardCharsets.US_ASCII)));
@@ -53,6 +58,14 @@ public final class RecordConversion {
                 record.hasKey() ? record.getKey().toByteArray() : null,
                 record.hasValue() ? record.getValue().toByteArray() : null,
                 headers);
+    }
+
+    private static RecordHeader toLog(Header header) {
+        if (header.getNoValue() && !header.getValue().isEmpty()) {
+            throw Refusal.invalid("set either value or no_value of a header");
+        }
+        return new RecordHeader(
+                header.getName(), header.getNoValue() ? null : header.getValue().toByteArray());
     }
 
     private static String priority(Record record) {
@@ -158,9 +171,9 @@ public final class RecordConversion {
         }
         for (RecordHeader header : record.headers()) {
             byte[] content = header.value();
-            api.addHeaders(Header.newBuilder()
-                    .setName(header.name())
-                    .setValue(content == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(content)));
+            Header.Builder one = Header.newBuilder().setName(header.name());
+            api.addHeaders(
+                    content == null ? one.setNoValue(true) : one.setValue(UnsafeByteOperations.unsafeWrap(content)));
         }
         return api.build();
     }

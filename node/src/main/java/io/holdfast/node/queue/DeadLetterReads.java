@@ -6,10 +6,10 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.Reads;
+import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
-import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
@@ -26,9 +26,7 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StoredRecord;
 import io.holdfast.v1.TopicPartition;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -134,19 +132,14 @@ final class DeadLetterReads {
     }
 
     private static ByteString batch(Record record) {
-        List<RecordHeader> headers = new ArrayList<>();
-        Set<String> dropped = new HashSet<>(List.of(HeaderNames.TTL_MS, HeaderNames.DELIVER_AT_MS));
-        for (Header header : record.getHeadersList()) {
-            if (!dropped.contains(header.getName()) && !header.getName().startsWith(HeaderNames.DEAD_LETTER_PREFIX)) {
-                headers.add(new RecordHeader(header.getName(), header.getValue().toByteArray()));
-            }
-        }
+        LogRecord letter = RecordConversion.ofStored(record);
+        Set<String> dropped = Set.of(HeaderNames.TTL_MS, HeaderNames.DELIVER_AT_MS);
+        List<RecordHeader> headers = letter.headers().stream()
+                .filter(header ->
+                        !dropped.contains(header.name()) && !header.name().startsWith(HeaderNames.DEAD_LETTER_PREFIX))
+                .toList();
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-        builder.add(new LogRecord(
-                Headers.millis(record.getEventTime()),
-                record.hasKey() ? record.getKey().toByteArray() : null,
-                record.hasValue() ? record.getValue().toByteArray() : null,
-                headers));
+        builder.add(new LogRecord(letter.timestampMs(), letter.key(), letter.value(), headers));
         return UnsafeByteOperations.unsafeWrap(builder.build());
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.server;
 
+import com.google.common.collect.Range;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class FieldCheck implements ServerInterceptor {
     /** Fields that accept any number: one that is returned to the client unchanged, and hashes of keys, which use all 32 bits. */
     private static final Set<String> ANY_NUMBER = Set.of("correlation_id", "hash_first", "hash_last");
+
+    /** Since 1970. */
+    private static final Range<java.time.Duration> EVENT_TIMES =
+            Range.closed(java.time.Duration.ofMillis(Long.MIN_VALUE), java.time.Duration.ofMillis(Long.MAX_VALUE));
 
     /** The fields to check in messages of a type. */
     private record Fields(
@@ -92,6 +97,12 @@ public final class FieldCheck implements ServerInterceptor {
                     : "set " + field.getName() + " to a duration of 0 or more, not to " + duration.getSeconds()
                             + " s and " + duration.getNanos() + " ns";
         }
+        if (message instanceof Timestamp time && field.getName().equals("event_time")) {
+            return isMillis(time)
+                    ? null
+                    : "set event_time to a time whose milliseconds since 1970 fit into 64 bits, not to "
+                            + time.getSeconds() + " s and " + time.getNanos() + " ns";
+        }
         if (message instanceof Timestamp time) {
             return Timestamps.isValid(time)
                     ? null
@@ -99,6 +110,12 @@ public final class FieldCheck implements ServerInterceptor {
                             + " s and " + time.getNanos() + " ns";
         }
         return wrong(message);
+    }
+
+    /** Batches can have any such time, so a single record can have it too. */
+    private static boolean isMillis(Timestamp time) {
+        return Timestamps.isValid(0, time.getNanos())
+                && EVENT_TIMES.contains(java.time.Duration.ofSeconds(time.getSeconds(), time.getNanos()));
     }
 
     private static boolean isNegative(Object number) {

@@ -15,10 +15,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
-import com.google.protobuf.util.Timestamps;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 
@@ -97,7 +97,9 @@ final class MessageJson {
 
     private void writeMessage(JsonGenerator out, Message message) throws IOException {
         if (message instanceof Timestamp time) {
-            out.writeString(Timestamps.toString(time));
+            // Outside the years 1 to 9999, the year has a sign and more digits, as in ISO 8601.
+            out.writeString(
+                    Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString());
         } else if (message instanceof Duration duration) {
             out.writeString(Durations.toString(duration));
         } else if (message instanceof FieldMask mask) {

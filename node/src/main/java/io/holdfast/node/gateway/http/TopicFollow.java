@@ -173,10 +173,15 @@ final class TopicFollow {
                     if (ended) {
                         return;
                     }
-                    if (failure == null) {
-                        received(partition, found);
-                    } else {
+                    if (failure != null) {
                         failed(partition, Errors.ofRead(failure));
+                        return;
+                    }
+                    try {
+                        received(partition, found);
+                    } catch (RuntimeException e) {
+                        // The positions may be ahead of what was sent. The client continues from its last event.
+                        end(Errors.ofRead(e));
                     }
                 },
                 inOrder);

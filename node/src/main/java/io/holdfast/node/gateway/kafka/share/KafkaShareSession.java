@@ -2,7 +2,6 @@ package io.holdfast.node.gateway.kafka.share;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
-import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.GroupRow;
@@ -10,18 +9,22 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.GroupOffsets.Place;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.Compression;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueServiceGrpc;
-import io.holdfast.v1.Record;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SettleResult;
 import io.holdfast.v1.Settlement;
+import io.holdfast.v1.StoredRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,12 +35,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 
 /**
  * The records that a member of a share group (KIP-932) has leased over a connection. A share group is the queue group of the same name in each
@@ -54,6 +52,7 @@ final class KafkaShareSession {
     private static final int LEASE_DEFAULT_MS = 30_000;
 
     private static final long SPAN_MAX = Integer.MAX_VALUE;
+    private static final int NO_LEADER_EPOCH = -1;
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
     private static final byte GAP = 0;
@@ -324,35 +323,23 @@ final class KafkaShareSession {
 
     /** Encodes records in batches, which have gaps where others have the records. */
     private static MemoryRecords records(List<Delivery> deliveries) {
-        int size = deliveries.stream().mapToInt(Delivery::getSerializedSize).sum();
         List<ByteBuffer> batches = new ArrayList<>();
         int next = 0;
         while (next < deliveries.size()) {
             long first = deliveries.get(next).getRecord().getOffset();
-            MemoryRecordsBuilder batch = MemoryRecords.builder(
-                    ByteBuffer.allocate(size + 100), Compression.NONE, TimestampType.CREATE_TIME, first);
+            RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
             while (next < deliveries.size() && deliveries.get(next).getRecord().getOffset() - first < SPAN_MAX) {
-                append(batch, deliveries.get(next++));
+                StoredRecord stored = deliveries.get(next++).getRecord();
+                batch.add((int) (stored.getOffset() - first), RecordConversion.ofStored(stored.getRecord()));
             }
-            batches.add(batch.build().buffer());
+            ByteBuffer built = batch.build();
+            RecordBatch.stamp(built, first, NO_LEADER_EPOCH);
+            batches.add(built);
         }
         ByteBuffer all = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(all::put);
         all.flip();
         return MemoryRecords.readableRecords(all);
-    }
-
-    private static void append(MemoryRecordsBuilder batch, Delivery delivery) {
-        Record record = delivery.getRecord().getRecord();
-        Header[] headers = record.getHeadersList().stream()
-                .map(one -> new RecordHeader(one.getName(), one.getValue().toByteArray()))
-                .toArray(Header[]::new);
-        batch.appendWithOffset(
-                delivery.getRecord().getOffset(),
-                Timestamps.toMillis(record.getEventTime()),
-                record.hasKey() ? record.getKey().toByteArray() : null,
-                record.hasValue() ? record.getValue().toByteArray() : null,
-                headers);
     }
 }

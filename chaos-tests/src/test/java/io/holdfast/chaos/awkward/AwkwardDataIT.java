@@ -1,0 +1,155 @@
+package io.holdfast.chaos.awkward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.RunningCluster;
+import io.holdfast.cli.Main;
+import io.holdfast.client.DeadLetters;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueConsumer;
+import io.holdfast.client.QueueDelivery;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.QueueSettings;
+import io.holdfast.client.ReceivedRecord;
+import io.holdfast.testing.EmbeddedNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What one protocol stores, every other one shows unchanged, and so does a cluster that was restored from a backup. */
+class AwkwardDataIT {
+    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final int RECORDS = 40;
+
+    private static EmbeddedNode node;
+    private static EmbeddedNode restored;
+    private static HoldfastClient client;
+    private static HoldfastClient restoredClient;
+    private static Awkward awkward;
+
+    @TempDir
+    Path backup;
+
+    @BeforeAll
+    static void start() {
+        System.out.println("AwkwardDataIT: -Dholdfast.seed=" + SEED);
+        awkward = new Awkward(SEED);
+        node = EmbeddedNode.start();
+        restored = EmbeddedNode.start();
+        client = node.connect();
+        restoredClient = restored.connect();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        restoredClient.close();
+        node.close();
+        restored.close();
+    }
+
+    @Test
+    void shouldShowEachRecordUnchangedThroughEveryProtocol() throws Exception {
+        String topic = newTopic();
+        client.queueGroups().create(topic, "kafka", QueueGroupConfig.builder().build());
+        List<Door> doors = List.of(new JavaDoor(node), new GrpcDoor(node), new HttpDoor(node), new KafkaDoor(node));
+        List<Content> written = new ArrayList<>();
+        try {
+            for (Door door : doors) {
+                List<Content> records = awkward.records(RECORDS, door::takesTime);
+                door.write(topic, records);
+                written.addAll(records);
+            }
+
+            for (Door door : doors) {
+                for (Map.Entry<String, Door.Reading> reading : door.readings().entrySet()) {
+                    assertThat(reading.getValue().first(written.size(), topic))
+                            .as("%s, seed %d", reading.getKey(), SEED)
+                            .containsExactlyElementsOf(written);
+                }
+            }
+        } finally {
+            doors.forEach(Door::close);
+        }
+        backUpAndRestore(topic);
+        try (JavaDoor door = new JavaDoor(restored)) {
+            assertThat(door.read(topic)).as("seed %d", SEED).containsExactlyElementsOf(written);
+        }
+    }
+
+    @Test
+    void shouldRestoreScheduledRecordsUnchanged() {
+        String topic = newTopic();
+        Instant later = Instant.now().plus(Duration.ofDays(1));
+        List<ProducerRecord> records = awkward.records(RECORDS, time -> true).stream()
+                .map(content -> JavaDoor.record(topic, content).withDeliverAt(later))
+                .toList();
+        try (Producer producer = client.newProducer()) {
+            records.stream().map(producer::send).toList().forEach(CompletableFuture::join);
+        }
+
+        backUpAndRestore(topic);
+
+        assertThat(restoredClient.schedules().list(topic, "", RECORDS).records())
+                .as("seed %d", SEED)
+                .map(scheduled -> content(scheduled.record()))
+                .containsExactlyElementsOf(
+                        records.stream().map(AwkwardDataIT::content).toList());
+    }
+
+    private static Content content(ProducerRecord record) {
+        return JavaDoor.content(record.key(), record.value(), record.headers(), record.timestampMs());
+    }
+
+    @Test
+    void shouldRedriveDeadLettersUnchanged() {
+        String topic = newTopic();
+        List<Content> written = awkward.records(RECORDS, time -> true);
+        try (JavaDoor door = new JavaDoor(node)) {
+            door.write(topic, written);
+        }
+        List<Content> again = new ArrayList<>();
+        try (QueueConsumer consumer = client.newQueueConsumer(QueueSettings.builder(topic, "mail")
+                .createWith(QueueGroupConfig.builder()
+                        .lease(RunningCluster.PATIENCE)
+                        .build())
+                .build())) {
+            written.forEach(one -> consumer.poll(RunningCluster.PATIENCE).reject(awkward.text()));
+            DeadLetters letters = client.deadLetters(topic, "mail");
+            RunningCluster.await("all dead letters", RunningCluster.PATIENCE, () -> letters.count() == RECORDS);
+            // The records must come from the letters.
+            client.topics().trim(client.topics().partitions(topic).get(0).partition(), RECORDS);
+
+            assertThat(letters.redrive(letters.list())).allMatch(result -> result.error() == null);
+
+            while (again.size() < RECORDS) {
+                QueueDelivery delivery = consumer.poll(RunningCluster.PATIENCE);
+                ReceivedRecord record = delivery.record();
+                again.add(JavaDoor.content(record.key(), record.value(), record.headers(), record.timestampMs()));
+                delivery.accept();
+            }
+        }
+        assertThat(again).as("seed %d", SEED).containsExactlyInAnyOrderElementsOf(written);
+    }
+
+    private static String newTopic() {
+        return client.topics().create(awkward.topic(), 1, 1).name();
+    }
+
+    private void backUpAndRestore(String topic) {
+        assertThat(Main.execute("backup", "create", backup.toString(), "-a", node.address()))
+                .isZero();
+        assertThat(Main.execute("backup", "restore", backup.toString(), "--topic=" + topic, "-a", restored.address()))
+                .isZero();
+    }
+}
