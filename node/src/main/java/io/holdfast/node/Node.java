@@ -12,7 +12,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -29,8 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class Node implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final Duration CATCH_UP_MIN = Duration.ofSeconds(2);
-    private static final Duration CATCH_UP_MAX = Duration.ofSeconds(10);
+    /** Long enough for an election with the default timeouts. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
+
     private static final long ANNOUNCE_MS = 500;
 
     private final NodeConfig config;
@@ -140,9 +140,8 @@ public final class Node implements Closeable {
      * Waits for the current metadata, because a topic may have been deleted and created again while the node was down. If the metadata
      * group has no leader, for example because the whole cluster starts, the node starts with the metadata it has.
      */
-    private void catchUp(MetadataLoad load) {
-        Duration election = config.raft().electionTimeoutMax();
-        if (!load.run(Collections.min(List.of(election.plus(CATCH_UP_MIN), CATCH_UP_MAX)))) {
+    private static void catchUp(MetadataLoad load) {
+        if (!load.run(CATCH_UP_TIMEOUT)) {
             LOG.info("the node starts with the metadata it had, because no majority has confirmed them yet");
         }
     }
