@@ -140,7 +140,7 @@ public final class LocalReplicas {
             }
             Long failed = failedOpens.get(group);
             if (failed != null && System.nanoTime() - failed < RETRY_OPEN_NANOS) {
-                throw new IOException(replica.damage());
+                throw new IOException(state.damaged().here().getOrDefault(group, "the last attempt failed"));
             }
             try {
                 ReplicaRow row = rowToOpenWith(group);
