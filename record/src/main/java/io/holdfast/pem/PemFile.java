@@ -1,11 +1,9 @@
 package io.holdfast.pem;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.holdfast.text.TextEncoding;
+import io.holdfast.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
@@ -24,7 +22,7 @@ import java.util.regex.Pattern;
  * encoding is UTF-8 or UTF-16. Each error names the file and the cause. Immutable.
  */
 public final class PemFile {
-    private static final int BYTES_MAX = 4 << 20;
+    private static final int MEBIBYTES_MAX = 4;
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
 
     private final Path file;
@@ -40,8 +38,7 @@ public final class PemFile {
     private PemFile(Path file, byte[] bytes) throws GeneralSecurityException {
         this.file = file;
         this.bytes = bytes;
-        // Blocks are ASCII, which UTF-16 only pads with zeros. A byte order mark is text before the first block.
-        String text = new String(bytes, ISO_8859_1).replace("\0", "");
+        String text = TextEncoding.asciiOf(bytes);
         Matcher begin = BEGIN.matcher(text);
         int end = 0;
         while (begin.find(end)) {
@@ -55,17 +52,7 @@ public final class PemFile {
     }
 
     public static PemFile read(Path file) throws IOException, GeneralSecurityException {
-        if (!Files.isReadable(file) || Files.isDirectory(file)) {
-            throw new IOException("cannot read " + file + ": "
-                    + (Files.exists(file) ? "it is not a readable file" : "it does not exist"));
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new IOException(file + " has more than 4 MiB, the limit for certificates and keys");
-            }
-            return new PemFile(file, bytes);
-        }
+        return new PemFile(file, TextFile.bytes(file, MEBIBYTES_MAX));
     }
 
     /** At least one, in the order of the file. A file without blocks may have them in binary form (DER). */
