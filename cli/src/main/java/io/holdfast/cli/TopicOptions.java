@@ -26,6 +26,17 @@ public final class TopicOptions {
         kafka
     }
 
+    static final class Times implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            try {
+                return Units.longDuration(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
     public static final class Sizes implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
@@ -39,7 +50,7 @@ public final class TopicOptions {
 
     @Option(
             names = "--retain-for",
-            converter = TimeSpans.class,
+            converter = Times.class,
             paramLabel = "TIME",
             description = "Delete records that are older than this, such as 7d. 0s means no limit. Default: no limit.")
     @Nullable
@@ -81,7 +92,7 @@ public final class TopicOptions {
 
     @Option(
             names = "--dedup-window",
-            converter = TimeSpans.class,
+            converter = Times.class,
             paramLabel = "TIME",
             description = "Ignore a record if one with the same message id was stored within this time, such as 1h."
                     + " 0s means never. Default: never.")
@@ -106,7 +117,7 @@ public final class TopicOptions {
 
     @Option(
             names = "--compact-after",
-            converter = TimeSpans.class,
+            converter = Times.class,
             paramLabel = "TIME",
             description = "Compaction ignores records that are younger than this: older records of their keys stay."
                     + " Default: 1m.")
@@ -115,7 +126,7 @@ public final class TopicOptions {
 
     @Option(
             names = "--compact-within",
-            converter = TimeSpans.class,
+            converter = Times.class,
             paramLabel = "TIME",
             description =
                     "Delete a record at the latest this long after a newer one has replaced it. Default: 10m, or 1d"
@@ -125,7 +136,7 @@ public final class TopicOptions {
 
     @Option(
             names = "--keep-tombstones",
-            converter = TimeSpans.class,
+            converter = Times.class,
             paramLabel = "TIME",
             description = "How long a record without a value (a tombstone) stays after the records that it replaced are"
                     + " deleted. Default: 7d.")
@@ -158,7 +169,7 @@ public final class TopicOptions {
 
     @Option(
             names = "--timestamp-before-max",
-            converter = TimeSpans.class,
+            converter = Times.class,
             paramLabel = "TIME",
             description =
                     "Refuse a record whose timestamp is more than this in the past. 0s means no limit. Default: no limit.")
@@ -167,7 +178,7 @@ public final class TopicOptions {
 
     @Option(
             names = "--timestamp-after-max",
-            converter = TimeSpans.class,
+            converter = Times.class,
             paramLabel = "TIME",
             description =
                     "Refuse a record whose timestamp is more than this in the future. 0s means no limit. Default: no limit.")

@@ -168,7 +168,7 @@ public final class ConfigText {
 
     private static Object object(Class<?> type, String text) {
         if (type == Duration.class) {
-            return Units.duration(text);
+            return Units.longDuration(text);
         }
         if (type == Integer.class) {
             long bytes = Units.bytes(text);

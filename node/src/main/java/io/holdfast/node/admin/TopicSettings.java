@@ -1,5 +1,6 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.node.config.Units;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -16,7 +17,7 @@ import java.util.Map;
 public final class TopicSettings {
     public static final long YEAR_SECONDS = 366L * 86_400;
     /** Of every length of time that has no lower limit. */
-    public static final long SECONDS_MAX = 1000 * YEAR_SECONDS;
+    public static final long SECONDS_MAX = Units.LONG_DURATION_MAX.toSeconds();
 
     private static final long DEDUP_SECONDS_MAX = 7 * 86_400;
     private static final int KAFKA_SETTINGS_MAX = 64;

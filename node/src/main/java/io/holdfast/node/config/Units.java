@@ -14,10 +14,22 @@ public final class Units {
     /** One hundred years, so that sums of durations and times fit into milliseconds. */
     private static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
+    /** One thousand years. They do not fit into nanoseconds. */
+    public static final Duration LONG_DURATION_MAX = Duration.ofDays(366_000);
+
     private Units() {}
 
     /** @throws IllegalArgumentException with a message that shows valid forms */
     public static Duration duration(String text) {
+        return duration(text, DURATION_MAX);
+    }
+
+    /** Like {@link #duration(String)}, up to the longest time that a setting of a topic can have. */
+    public static Duration longDuration(String text) {
+        return duration(text, LONG_DURATION_MAX);
+    }
+
+    private static Duration duration(String text, Duration max) {
         Matcher matcher = DURATION.matcher(text.trim().toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + text + "' is not a duration such as 200ms, 10s, 5m, 24h or 7d");
@@ -31,17 +43,17 @@ public final class Units {
         };
         try {
             Duration duration = Duration.of(Long.parseLong(matcher.group(1)), unit);
-            if (duration.compareTo(DURATION_MAX) <= 0) {
+            if (duration.compareTo(max) <= 0) {
                 return duration;
             }
         } catch (NumberFormatException | ArithmeticException e) {
-            throw new IllegalArgumentException(tooLong(text), e);
+            throw new IllegalArgumentException(tooLong(text, max), e);
         }
-        throw new IllegalArgumentException(tooLong(text));
+        throw new IllegalArgumentException(tooLong(text, max));
     }
 
-    private static String tooLong(String text) {
-        return "'" + text + "' is too long: at most " + DURATION_MAX.toDays() + "d";
+    private static String tooLong(String text, Duration max) {
+        return "'" + text + "' is too long: at most " + max.toDays() + "d";
     }
 
     /** @throws IllegalArgumentException with a message that shows valid forms */
