@@ -47,9 +47,11 @@ class DebeziumIT extends KafkaCluster {
         assumeTrue(programs.isPresent(), "install PostgreSQL: its initdb and psql were not found");
         assumeTrue(Files.isDirectory(LIBRARIES), "run ./mvnw -f chaos-tests/debezium/pom.xml package first");
         try (Postgres database = Postgres.start(programs.get(), data);
-                KafkaConsumer<String, String> consumer = consumer(Map.of("auto.offset.reset", "earliest", "allow.auto.create.topics", "false"))) {
+                KafkaConsumer<String, String> consumer =
+                        consumer(Map.of("auto.offset.reset", "earliest", "allow.auto.create.topics", "false"))) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
-            database.execute("create table orders (id int primary key, item text); insert into orders values (1, 'tea'), (2, 'rice')");
+            database.execute(
+                    "create table orders (id int primary key, item text); insert into orders values (1, 'tea'), (2, 'rice')");
 
             Process engine = startEngine(database);
             try {
@@ -62,7 +64,10 @@ class DebeziumIT extends KafkaCluster {
 
                 database.execute("insert into orders values (3, 'oil')");
                 engine = startEngine(database);
-                await(engine, "the change that was made meanwhile", () -> read(consumer).contains("c 3"));
+                await(
+                        engine,
+                        "the change that was made meanwhile",
+                        () -> read(consumer).contains("c 3"));
             } finally {
                 engine.destroyForcibly().waitFor();
             }
@@ -99,13 +104,18 @@ class DebeziumIT extends KafkaCluster {
     }
 
     private static long storedOffsets() {
-        return client.topics().offsets("offsets", Position.latest()).stream().mapToLong(Long::longValue).sum();
+        return client.topics().offsets("offsets", Position.latest()).stream()
+                .mapToLong(Long::longValue)
+                .sum();
     }
 
     private List<String> read(KafkaConsumer<String, String> consumer) {
-        consumer.poll(POLL).forEach(record -> changes.add(record.value() == null
-                ? "tombstone"
-                : payload(record.value()).path("op").asText() + " " + payload(record.key()).path("id")));
+        consumer.poll(POLL)
+                .forEach(record -> changes.add(
+                        record.value() == null
+                                ? "tombstone"
+                                : payload(record.value()).path("op").asText() + " "
+                                        + payload(record.key()).path("id")));
         return changes;
     }
 

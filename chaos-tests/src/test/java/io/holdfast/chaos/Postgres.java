@@ -33,7 +33,9 @@ final class Postgres implements AutoCloseable {
                 all.map(version -> version.resolve("bin")).forEach(folders::add);
             }
         }
-        return folders.stream().filter(one -> Files.isExecutable(one.resolve("initdb")) && Files.isExecutable(one.resolve("psql"))).findFirst();
+        return folders.stream()
+                .filter(one -> Files.isExecutable(one.resolve("initdb")) && Files.isExecutable(one.resolve("psql")))
+                .findFirst();
     }
 
     /** @param folder an empty one, which the user of the server can reach */
@@ -41,7 +43,8 @@ final class Postgres implements AutoCloseable {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
         Postgres server = new Postgres(programs, folder, FreePort.find());
         server.run("initdb", "--no-sync", "--auth=trust", "--username=postgres", "--pgdata=data");
-        String settings = "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c wal_level=logical -c port=" + server.port;
+        String settings =
+                "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c wal_level=logical -c port=" + server.port;
         server.run("pg_ctl", "start", "--pgdata=data", "--log=server.log", "-o", settings);
         return server;
     }
@@ -61,7 +64,10 @@ final class Postgres implements AutoCloseable {
         }
         command.add(programs.resolve(program).toString());
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.onExit().join().exitValue() != 0) {
             throw new IOException(command + " failed: " + output);

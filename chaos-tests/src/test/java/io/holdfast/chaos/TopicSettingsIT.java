@@ -26,18 +26,38 @@ class TopicSettingsIT {
     void shouldKeepSettingsInAnExportAndInABackup(@TempDir Path folder) throws Exception {
         Duration longest = Duration.ofDays(366_000);
         try (HoldfastClient client = HoldfastClient.connect(HOLDFAST.address())) {
-            client.topics().create("copied", TopicConfig.builder()
-                    .partitioner(Partitioner.KAFKA)
-                    .maxMessageBytes(0)
-                    .stampAppendTime(true)
-                    .timestampBeforeMax(longest)
-                    .timestampAfterMax(Duration.ZERO)
-                    .compaction(Compaction.builder().after(longest).keepTombstones(longest).build())
-                    .kafkaSettings(Map.of("retention.ms", "9223372036854775807", "segment.ms", "010", "preallocate", "TRUE",
-                            "cleanup.policy", "", "leader.replication.throttled.replicas", "*", "min.cleanable.dirty.ratio", "0.10"))
-                    .build());
-            TopicConfig config = client.topics().update("copied", grown -> grown.partitions(3)).config();
-            String file = Files.writeString(folder.resolve("cluster.yaml"), run(0, "export")).toString();
+            client.topics()
+                    .create(
+                            "copied",
+                            TopicConfig.builder()
+                                    .partitioner(Partitioner.KAFKA)
+                                    .maxMessageBytes(0)
+                                    .stampAppendTime(true)
+                                    .timestampBeforeMax(longest)
+                                    .timestampAfterMax(Duration.ZERO)
+                                    .compaction(Compaction.builder()
+                                            .after(longest)
+                                            .keepTombstones(longest)
+                                            .build())
+                                    .kafkaSettings(Map.of(
+                                            "retention.ms",
+                                            "9223372036854775807",
+                                            "segment.ms",
+                                            "010",
+                                            "preallocate",
+                                            "TRUE",
+                                            "cleanup.policy",
+                                            "",
+                                            "leader.replication.throttled.replicas",
+                                            "*",
+                                            "min.cleanable.dirty.ratio",
+                                            "0.10"))
+                                    .build());
+            TopicConfig config = client.topics()
+                    .update("copied", grown -> grown.partitions(3))
+                    .config();
+            String file = Files.writeString(folder.resolve("cluster.yaml"), run(0, "export"))
+                    .toString();
             String backup = folder.resolve("backup").toString();
             run(0, "backup", "create", backup);
 
@@ -55,12 +75,33 @@ class TopicSettingsIT {
 
     @Test
     void shouldSetAndClearSettingsByOptions() {
-        assertThat(run(0, "topic", "create", "flags", "--partitioner=kafka", "--max-message-bytes=2KiB", "--stamp-append-time",
-                        "--timestamp-before-max=366000d", "--timestamp-after-max=1m"))
-                .contains("Kafka's partitioner", "2048 bytes", "append times", "8784000h in the past", "1m in the future");
+        assertThat(run(
+                        0,
+                        "topic",
+                        "create",
+                        "flags",
+                        "--partitioner=kafka",
+                        "--max-message-bytes=2KiB",
+                        "--stamp-append-time",
+                        "--timestamp-before-max=366000d",
+                        "--timestamp-after-max=1m"))
+                .contains(
+                        "Kafka's partitioner",
+                        "2048 bytes",
+                        "append times",
+                        "8784000h in the past",
+                        "1m in the future");
         run(3, "topic", "update", "flags", "--partitioner=ranges");
-        assertThat(run(0, "topic", "update", "flags", "--max-message-bytes=0", "--no-stamp-append-time",
-                        "--timestamp-before-max=0s", "--timestamp-after-max=0s").trim())
+        assertThat(run(
+                                0,
+                                "topic",
+                                "update",
+                                "flags",
+                                "--max-message-bytes=0",
+                                "--no-stamp-append-time",
+                                "--timestamp-before-max=0s",
+                                "--timestamp-after-max=0s")
+                        .trim())
                 .isEqualTo("flags: 1 partitions, 1 replicas, Kafka's partitioner");
         run(0, "topic", "delete", "flags");
     }

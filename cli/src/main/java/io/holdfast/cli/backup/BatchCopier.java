@@ -70,7 +70,8 @@ final class BatchCopier {
         long passStarted = started;
         for (int pass = 0; pass < PASSES_MAX; pass++) {
             next = copyUntil(topic, partition, next, end);
-            if (after == null || Duration.ofNanos(System.nanoTime() - passStarted).compareTo(after) < 0) {
+            if (after == null
+                    || Duration.ofNanos(System.nanoTime() - passStarted).compareTo(after) < 0) {
                 return new Range(start, end);
             }
             passStarted = System.nanoTime();

@@ -1,12 +1,12 @@
 package io.holdfast.node.admin;
 
-import io.holdfast.node.config.Units;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.config.Units;
 import io.holdfast.v1.Compaction;
 import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.SettledRetention;
