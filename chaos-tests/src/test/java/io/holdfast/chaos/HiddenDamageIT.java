@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,7 +88,30 @@ class HiddenDamageIT {
         assertThatThrownBy(() -> readAll("all"))
                 .isInstanceOfSatisfying(
                         HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.DATA_DAMAGED));
-        assertThatThrownBy(() -> readOne("all", 1, 4)).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> readOne("all", 1, 4)).hasMessageContaining("no replica can read");
+    }
+
+    @Test
+    void shouldReadUpToTheDamagedBatchOfASegment() throws IOException {
+        client.topics().create("small", 1, 1);
+        try (Producer producer = client.newProducer()) {
+            for (int i = 0; i < RECORDS; i++) {
+                byte[] value = new byte[10_000]; // too large to wait in a write buffer
+                new Random(i).nextBytes(value);
+                producer.send(ProducerRecord.of("small", null, value)).join();
+            }
+        }
+        int node = route("small").replicaNodes().get(0);
+        
+        Path segment = segment("small", node, 0);
+        flip(segment, Files.size(segment) - 1);
+
+        try (Reader reader = client.newReader(ReaderSettings.builder("small").build())) {
+            for (int i = 0; i < RECORDS - 1; i++) {
+                assertThat(reader.poll(RunningCluster.PATIENCE)).isNotNull();
+            }
+            assertThatThrownBy(() -> reader.poll(RunningCluster.PATIENCE)).hasMessageContaining("damaged");
+        }
     }
 
     /** Writes records, each into a segment of its own. Returns the preferred leader. */
@@ -109,14 +133,21 @@ class HiddenDamageIT {
         return client.topics().partitions(topic).get(0);
     }
 
+    private static Path segment(String topic, int node, int number) {
+        return cluster.dataDirectory(node)
+                .resolve("partitions/" + client.topics().get(topic).id() + "-0/log-0/000000000" + number + ".batches");
+    }
+
     private static void flip(String topic, int node, int offset) throws IOException {
-        Path segment = cluster.dataDirectory(node)
-                .resolve("partitions/" + client.topics().get(topic).id() + "-0/log-0/000000000" + offset + ".batches");
+        flip(segment(topic, node, offset), RECORD_BYTES / 2);
+    }
+
+    private static void flip(Path segment, long position) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-            file.seek(RECORD_BYTES / 2);
+            file.seek(position);
             int before = file.read();
             assertThat(before).isNotNegative();
-            file.seek(RECORD_BYTES / 2);
+            file.seek(position);
             file.write(before ^ 1);
         }
     }

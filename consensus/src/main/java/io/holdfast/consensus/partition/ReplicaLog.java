@@ -50,12 +50,30 @@ public final class ReplicaLog implements ReadableLog {
             replica.use();
         }
         try {
-            return slice(offset, untilOffset, bytesMax, memory);
+            try {
+                return slice(offset, untilOffset, bytesMax, memory);
+            } catch (DamagedLogException e) {
+                reported(e);
+                return beforeDamage(offset, untilOffset, bytesMax);
+            }
         } catch (OffsetOutOfRangeException e) {
             throw outOfRange(offset);
         } catch (IOException e) {
             throw damaged(e);
         }
+    }
+
+    /** Some of the batches before a damaged one, so that a reader loses no more than that batch. */
+    private LogSlice beforeDamage(long offset, long untilOffset, int bytesMax) throws IOException, OffsetOutOfRangeException {
+        LogSlice intact = slice(offset, untilOffset, 1, ReadMemory.FRESH);
+        for (long bytes = 2L * Math.max(1, intact.bytes().remaining()); bytes < bytesMax; bytes *= 2) {
+            try {
+                intact = slice(offset, untilOffset, (int) bytes, ReadMemory.FRESH);
+            } catch (DamagedLogException e) {
+                break;
+            }
+        }
+        return intact;
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.Refusal;
+import java.util.ArrayList;
+import java.util.Map;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.request.Errors;
@@ -14,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Repeats a read that has met damage on the other replicas, for callers that cannot choose a replica. Any thread. */
-final class IntactReplicas {
+public final class IntactReplicas {
+    /** A fact of DATA_DAMAGED: no replica can read the records, so it is useless to ask again. */
+    public static final String EVERYWHERE = "on_all_replicas";
+
     private final NodeContext node;
 
     IntactReplicas(NodeContext node) {
@@ -25,29 +31,41 @@ final class IntactReplicas {
     CompletableFuture<ReadResponse> orElsewhere(
             CompletableFuture<ReadResponse> read, RequestContext context, GroupId group, ReadRequest request) {
         return read.exceptionallyCompose(failure -> {
-            if (context.isForwarded() || Errors.refusal(failure).reason() != ErrorReason.ERROR_REASON_DATA_DAMAGED) {
+            if (context.isForwarded() || !isDamage(failure)) {
                 return CompletableFuture.failedFuture(FutureFailures.of(failure));
             }
             // A replica that lags must not deny records that the damaged one has.
             ReadRequest current = request.toBuilder()
                     .setConsistency(ReadConsistency.newBuilder().setLeader(true))
                     .build();
-            CompletableFuture<ReadResponse> answer = CompletableFuture.failedFuture(failure);
-            for (int other : others(group)) {
-                answer = answer.exceptionallyCompose(before -> node.forwarder()
-                        .runOn(
-                                context,
-                                other,
-                                () -> read,
-                                to -> LogServiceGrpc.newFutureStub(to).read(current)));
-            }
-            return answer.exceptionallyCompose(last -> CompletableFuture.failedFuture(FutureFailures.of(failure)));
+            List<Integer> others = new ArrayList<>(node.state().placement(group));
+            others.remove((Integer) node.state().nodeId());
+            return ask(others, context, current, Errors.refusal(failure), true);
         });
     }
 
-    private List<Integer> others(GroupId group) {
-        return node.state().placement(group).stream()
-                .filter(other -> other != node.state().nodeId() && !node.state().isDown(other))
-                .toList();
+    /** @param isEverywhere whether each replica that was asked so far has the damage */
+    private CompletableFuture<ReadResponse> ask(
+            List<Integer> others, RequestContext context, ReadRequest request, Refusal damage, boolean isEverywhere) {
+        if (others.isEmpty()) {
+            return CompletableFuture.failedFuture(isEverywhere
+                    ? Refusal.of(
+                            damage.reason(),
+                            "restore a backup, or continue after these records: no replica can read them (" + damage.message() + ")",
+                            Map.of(EVERYWHERE, "true"))
+                    : damage);
+        }
+        int other = others.get(0);
+        List<Integer> rest = others.subList(1, others.size());
+        if (node.state().isDown(other)) {
+            return ask(rest, context, request, damage, false);
+        }
+        return node.forwarder()
+                .runOn(context, other, () -> CompletableFuture.<ReadResponse>failedFuture(damage), to -> LogServiceGrpc.newFutureStub(to).read(request))
+                .exceptionallyCompose(failure -> ask(rest, context, request, damage, isEverywhere && isDamage(failure)));
+    }
+
+    private static boolean isDamage(Throwable failure) {
+        return Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_DATA_DAMAGED;
     }
 }
