@@ -1,6 +1,5 @@
 package io.holdfast.chaos;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +17,7 @@ import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -102,7 +102,7 @@ class HiddenDamageIT {
             }
         }
         int node = route("small").replicaNodes().get(0);
-        
+
         Path segment = segment("small", node, 0);
         flip(segment, Files.size(segment) - 1);
 

@@ -38,7 +38,8 @@ final class GroupEvents implements GroupListener {
 
     @Override
     public void onDamage(GroupId group, String reason) {
-        // A read can outlast its replica. Nothing would remove that report, and the node would never get the partition again.
+        // A read can outlast its replica. Nothing would remove that report, and the node would never get the partition
+        // again.
         if (!group.isPartition() || state.replica(group) != null) {
             state.damaged().add(group, reason);
         }

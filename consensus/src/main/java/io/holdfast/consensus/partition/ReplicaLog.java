@@ -64,7 +64,8 @@ public final class ReplicaLog implements ReadableLog {
     }
 
     /** Some of the batches before a damaged one, so that a reader loses no more than that batch. */
-    private LogSlice beforeDamage(long offset, long untilOffset, int bytesMax) throws IOException, OffsetOutOfRangeException {
+    private LogSlice beforeDamage(long offset, long untilOffset, int bytesMax)
+            throws IOException, OffsetOutOfRangeException {
         LogSlice intact = slice(offset, untilOffset, 1, ReadMemory.FRESH);
         for (long bytes = 2L * Math.max(1, intact.bytes().remaining()); bytes < bytesMax; bytes *= 2) {
             try {

@@ -1,9 +1,7 @@
 package io.holdfast.node.log;
 
-import io.holdfast.consensus.Refusal;
-import java.util.ArrayList;
-import java.util.Map;
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
@@ -13,7 +11,9 @@ import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Repeats a read that has met damage on the other replicas, for callers that cannot choose a replica. Any thread. */
@@ -48,12 +48,14 @@ public final class IntactReplicas {
     private CompletableFuture<ReadResponse> ask(
             List<Integer> others, RequestContext context, ReadRequest request, Refusal damage, boolean isEverywhere) {
         if (others.isEmpty()) {
-            return CompletableFuture.failedFuture(isEverywhere
-                    ? Refusal.of(
-                            damage.reason(),
-                            "restore a backup, or continue after these records: no replica can read them (" + damage.message() + ")",
-                            Map.of(EVERYWHERE, "true"))
-                    : damage);
+            return CompletableFuture.failedFuture(
+                    isEverywhere
+                            ? Refusal.of(
+                                    damage.reason(),
+                                    "restore a backup, or continue after these records: no replica can read them ("
+                                            + damage.message() + ")",
+                                    Map.of(EVERYWHERE, "true"))
+                            : damage);
         }
         int other = others.get(0);
         List<Integer> rest = others.subList(1, others.size());
@@ -61,8 +63,13 @@ public final class IntactReplicas {
             return ask(rest, context, request, damage, false);
         }
         return node.forwarder()
-                .runOn(context, other, () -> CompletableFuture.<ReadResponse>failedFuture(damage), to -> LogServiceGrpc.newFutureStub(to).read(request))
-                .exceptionallyCompose(failure -> ask(rest, context, request, damage, isEverywhere && isDamage(failure)));
+                .runOn(
+                        context,
+                        other,
+                        () -> CompletableFuture.<ReadResponse>failedFuture(damage),
+                        to -> LogServiceGrpc.newFutureStub(to).read(request))
+                .exceptionallyCompose(
+                        failure -> ask(rest, context, request, damage, isEverywhere && isDamage(failure)));
     }
 
     private static boolean isDamage(Throwable failure) {
