@@ -117,7 +117,7 @@ storage:
   compaction-rate: 32MiB
 
 limits:
-  # Size of the largest record (key, value and headers) and of the largest batch before compression. Holdfast's clients get
+  # Size of the largest record (key, value and headers) and of the largest batch, as it is sent. Holdfast's clients get
   # both limits from the node, and refuse larger records themselves. Each active partition has a buffer of batch-size on
   # each of its nodes.
   record-size: 1MiB

@@ -1,5 +1,13 @@
 package io.holdfast.chaos;
 
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import java.util.Set;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Position;
@@ -365,6 +373,50 @@ class KafkaLimitsIT extends KafkaCluster {
                 .isEqualTo(Arrays.stream(records)
                         .map(one -> one.value().remaining())
                         .toList());
+    }
+
+    @Test
+    void shouldShowOneLeaderEpochUntilATopicIsCreatedAgain() throws Exception {
+        client.topics().create("epochs", 1, 1);
+        send("epochs", 3);
+        var partition = new org.apache.kafka.common.TopicPartition("epochs", 0);
+        try (Admin admin = Admin.create(settings(Map.of()));
+                KafkaConsumer<String, String> consumer = consumer(Map.of("group.id", "epochs"))) {
+            assertThat(admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                            .partitionResult(partition)
+                            .get()
+                            .leaderEpoch())
+                    .contains(0);
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, new OffsetAndMetadata(1, Optional.of(0), "")); // the consumer validates it
+            assertThat(poll(consumer, 2)).containsExactly("value-1", "value-2");
+            consumer.commitSync();
+            assertThat(consumer.committed(Set.of(partition)).get(partition).leaderEpoch())
+                    .contains(0);
+        }
+        assertThat(endOfFirstEpoch("epochs")).isEqualTo(3);
+
+        client.topics().delete("epochs");
+        client.topics().create("epochs", 1, 1);
+        send("epochs", 2);
+        assertThat(endOfFirstEpoch("epochs")).isZero();
+    }
+
+    private static long endOfFirstEpoch(String topic) throws IOException {
+        OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData();
+        request.topics()
+                .add(new OffsetForLeaderTopic()
+                        .setTopic(topic)
+                        .setPartitions(List.of(new OffsetForLeaderPartition().setLeaderEpoch(0))));
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, request);
+            return socket.receive(VERSION, new OffsetForLeaderEpochResponseData())
+                    .topics()
+                    .find(topic)
+                    .partitions()
+                    .get(0)
+                    .endOffset();
+        }
     }
 
     /** Each lookup by time reads at least one batch. */

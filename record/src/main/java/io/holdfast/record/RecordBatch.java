@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *  0  int64   base offset            assigned by the log, outside the CRC
  *  8  int32   length                 of what follows this field
- * 12  int32   leader epoch           assigned by the log, outside the CRC: the Raft term
+ * 12  int32   leader epoch           assigned by the log, outside the CRC: the topic's, or the Raft term
  * 16  int8    magic                  2
  * 17  uint32  CRC32C                 of everything from position 21 to the end
  * 21  int16   attributes             bits 0-2 compression; all others must be 0
@@ -133,7 +133,12 @@ public final class RecordBatch {
     /** Writes the fields that the log assigns. The CRC does not cover them. */
     public static void stamp(ByteBuffer batch, long baseOffset, long term) {
         batch.putLong(batch.position(), baseOffset);
-        batch.putInt(batch.position() + LEADER_EPOCH_AT, (int) term);
+        stampEpoch(batch, (int) term);
+    }
+
+    /** Writes the leader epoch, which the CRC does not cover. */
+    public static void stampEpoch(ByteBuffer batch, int epoch) {
+        batch.putInt(batch.position() + LEADER_EPOCH_AT, epoch);
     }
 
     /** Changes the producer and the sequence of a finished batch, and computes its CRC again. */

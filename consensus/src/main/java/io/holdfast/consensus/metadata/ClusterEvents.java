@@ -76,6 +76,20 @@ public record ClusterEvents(List<ClusterEvent> changes, List<ClusterEvent> permi
         return List.copyOf(all.subList(Math.max(0, all.size() - kept), all.size()));
     }
 
+    static String deletionOf(String topic) {
+        return "topic " + topic + " was deleted";
+    }
+
+    /** The Raft index at which a topic with this name was last deleted; 0 if the events have no such deletion. */
+    public long lastDeletionOf(String topic) {
+        String deletion = deletionOf(topic);
+        return changes.stream()
+                .filter(event -> event.getText().equals(deletion))
+                .mapToLong(ClusterEvent::getNumber)
+                .max()
+                .orElse(0);
+    }
+
     /** The events of all kinds with a higher number, oldest first. */
     public List<ClusterEvent> after(long number) {
         return Stream.of(changes, permitted, refused)

@@ -53,6 +53,9 @@ final class TopicCommands {
                 .setSplitVersion(hasKeys ? context.index() : 0)
                 .setVersion(context.index())
                 .build();
+        if (command.hasLeaderEpoch()) {
+            topic = topic.toBuilder().setLeaderEpoch(command.getLeaderEpoch()).build();
+        }
         context.reply().setTopic(topic);
         context.events()
                 .add("topic " + name + " was created: " + topic.getAssignmentsCount() + " partitions, "
@@ -105,7 +108,7 @@ final class TopicCommands {
             return image;
         }
         context.reply().setTopic(topic);
-        context.events().add("topic " + name + " was deleted");
+        context.events().add(ClusterEvents.deletionOf(name));
         return image.with(context.index(), topics.without(name), image.groups().withoutTopic(name));
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.record.RecordBatch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
@@ -251,6 +252,10 @@ public final class Reads {
         ReadResponse.Builder response = ReadResponse.newBuilder();
         long next = offset;
         if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
+            int epoch = LeaderEpochs.of(state.image().topic(group.topicId()));
+            if (epoch != LeaderEpochs.NONE) {
+                slice.parts().forEach(part -> RecordBatch.stampEpoch(part.bytes(), epoch));
+            }
             response.setBatches(UnsafeByteOperations.unsafeWrap(slice.bytes()));
             for (BatchEntry entry : slice.batches()) {
                 response.addBatchAppendTimesMs(entry.appendMs());

@@ -58,7 +58,7 @@ public final class TopicPlan {
         int copies = replicas == 0 ? defaultReplicas(image, nodesMeant) : replicas;
         checkOdd(copies);
         try {
-            return CreateTopicCommand.newBuilder()
+            return withEpoch(image, name)
                     .setName(name)
                     .setReplicas(copies)
                     .addAllAssignments(Placement.place(takers(image), existing(image), count, copies))
@@ -72,6 +72,15 @@ public final class TopicPlan {
     public static int defaultReplicas(MetadataImage image, int nodesMeant) {
         int nodes = Math.max(nodesMeant, image.nodes().size());
         return Math.min(REPLICAS_DEFAULT, nodes % 2 == 0 ? nodes - 1 : nodes);
+    }
+
+    /** A topic that replaces a deleted one gets a higher leader epoch, by which Kafka's consumers notice that they must start again. */
+    private static CreateTopicCommand.Builder withEpoch(MetadataImage image, String name) {
+        CreateTopicCommand.Builder command = CreateTopicCommand.newBuilder();
+        if (image.supports(2)) {
+            command.setLeaderEpoch((int) Math.min(image.events().lastDeletionOf(name), Integer.MAX_VALUE));
+        }
+        return command;
     }
 
     /** @throws Refusal if the ranges do not cover every hash exactly once, with one range per partition */

@@ -1,5 +1,7 @@
 package io.holdfast.node.gateway.kafka;
 
+import io.holdfast.node.gateway.kafka.log.KafkaEpochs;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import io.holdfast.node.consumer.CoordinatedGroups;
 import io.holdfast.node.consumer.GroupOffsets;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -91,6 +93,7 @@ final class KafkaCalls {
     private final KafkaQuotas quotas;
     private final KafkaFetch fetches;
     private final KafkaOffsetLookup lookups;
+    private final KafkaEpochs epochs;
     private final KafkaGroups groups;
     private final KafkaMembers members;
     private final KafkaShareGroups shareGroups;
@@ -115,6 +118,7 @@ final class KafkaCalls {
         this.passwords = new KafkaPasswords(node, operations);
         this.quotas = new KafkaQuotas(node, operations);
         this.fetches = new KafkaFetch(node, operations);
+        this.epochs = new KafkaEpochs(node, operations);
         this.lookups = new KafkaOffsetLookup(node, operations);
         this.groups = groups;
         this.members = new KafkaMembers(node, coordinated);
@@ -131,7 +135,8 @@ final class KafkaCalls {
         return switch (request.api()) {
             case PRODUCE -> from.produce().produce((ProduceRequestData) request.body());
             case FETCH -> fetches.fetch(from.context(), (FetchRequestData) request.body(), version);
-            case LIST_OFFSETS -> lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body());
+            case LIST_OFFSETS -> lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body(), version);
+            case OFFSET_FOR_LEADER_EPOCH -> epochs.ends(from.context(), (OffsetForLeaderEpochRequestData) request.body());
             case METADATA -> metadata.describe(from.context(), (MetadataRequestData) request.body(), version);
             case DESCRIBE_CLUSTER ->
                 CompletableFuture.completedFuture(

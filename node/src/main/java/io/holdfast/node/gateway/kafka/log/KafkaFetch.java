@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -154,6 +155,10 @@ public final class KafkaFetch {
                     .setPartition(asked.partition())
                     .build();
             PartitionReplica replica = LedReplicas.find(node.state(), partition);
+            int epoch = LeaderEpochs.of(node.state().image().topic(topic));
+            if (KafkaEpochs.isAhead(asked.currentLeaderEpoch(), epoch)) {
+                return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH));
+            }
             long offset = asked.fetchOffset();
             if (left.get() <= 0 || offset == replica.highWatermark()) {
                 return CompletableFuture.completedFuture(withOffsets(answer, replica));

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import io.holdfast.node.log.LeaderEpochs;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.util.Timestamps;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the first and the last offset of partitions that this node leads, and offsets by time. Any thread. */
 public final class KafkaOffsetLookup {
+    private static final short HAS_EPOCHS = 4;
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
     private static final long LARGEST_TIME = -3;
@@ -56,7 +58,7 @@ public final class KafkaOffsetLookup {
     }
 
     public CompletableFuture<ListOffsetsResponseData> listOffsets(
-            RequestContext context, ListOffsetsRequestData request) {
+            RequestContext context, ListOffsetsRequestData request, short version) {
         long searching = request.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(one -> isSearch(one.timestamp()))
@@ -68,6 +70,9 @@ public final class KafkaOffsetLookup {
         for (ListOffsetsTopic topic : request.topics()) {
             ListOffsetsTopicResponse answers = new ListOffsetsTopicResponse().setName(topic.name());
             response.topics().add(answers);
+            int epoch = version < HAS_EPOCHS
+                    ? LeaderEpochs.NONE
+                    : LeaderEpochs.of(node.state().image().topic(topic.name()));
             for (ListOffsetsPartition one : topic.partitions()) {
                 TopicPartition partition = TopicPartition.newBuilder()
                         .setTopic(topic.name())
@@ -78,7 +83,7 @@ public final class KafkaOffsetLookup {
                         : CompletableFuture.failedFuture(Refusal.invalid("name each partition only once"));
                 lookups.add(lookup.handle((found, failure) -> {
                     synchronized (answers) {
-                        return answers.partitions().add(answer(one, found, failure));
+                        return answers.partitions().add(answer(one, epoch, found, failure));
                     }
                 }));
             }
@@ -87,12 +92,18 @@ public final class KafkaOffsetLookup {
     }
 
     private static ListOffsetsPartitionResponse answer(
-            ListOffsetsPartition asked, Found found, @Nullable Throwable failure) {
+            ListOffsetsPartition asked, int epoch, Found found, @Nullable Throwable failure) {
         ListOffsetsPartitionResponse answer =
                 new ListOffsetsPartitionResponse().setPartitionIndex(asked.partitionIndex());
-        return failure == null
-                ? answer.setOffset(found.offset()).setTimestamp(found.timeMs())
-                : answer.setErrorCode(KafkaErrors.ofLookup(failure));
+        if (failure != null) {
+            return answer.setErrorCode(KafkaErrors.ofLookup(failure));
+        }
+        if (KafkaEpochs.isAhead(asked.currentLeaderEpoch(), epoch)) {
+            return answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH);
+        }
+        return answer.setOffset(found.offset())
+                .setTimestamp(found.timeMs())
+                .setLeaderEpoch(found.offset() < 0 ? LeaderEpochs.NONE : epoch);
     }
 
     private CompletableFuture<Found> find(

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.topic;
 
+import io.holdfast.node.log.LeaderEpochs;
 import com.google.common.net.HostAndPort;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
@@ -220,8 +221,7 @@ public final class KafkaMetadata {
                             .setPartitionIndex(p)
                             .setErrorCode(leader == 0 ? KafkaErrors.LEADER_NOT_AVAILABLE : KafkaErrors.NONE)
                             .setLeaderId(leader == 0 ? -1 : leader)
-                            // Terms begin again if a topic is created again, and clients ignore lower ones.
-                            .setLeaderEpoch(-1)
+                            .setLeaderEpoch(LeaderEpochs.of(topic))
                             .setReplicaNodes(replicas)
                             .setOfflineReplicas(replicas.stream()
                                     .filter(node.state()::isDown)

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.wire;
 
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -76,6 +77,7 @@ public enum KafkaApi {
     DELETE_TOPICS(20, 1, 6, 4, DeleteTopicsRequestData::new),
     DELETE_RECORDS(21, 0, 2, 2, DeleteRecordsRequestData::new),
     INIT_PRODUCER_ID(22, 0, 4, 2, InitProducerIdRequestData::new),
+    OFFSET_FOR_LEADER_EPOCH(23, 2, 4, 4, OffsetForLeaderEpochRequestData::new),
     DESCRIBE_ACLS(29, 1, 3, 2, DescribeAclsRequestData::new),
     CREATE_ACLS(30, 1, 3, 2, CreateAclsRequestData::new),
     DELETE_ACLS(31, 1, 3, 2, DeleteAclsRequestData::new),
