@@ -1,6 +1,5 @@
 package io.holdfast.node.log;
 
-import io.holdfast.record.RecordBatch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
@@ -10,6 +9,7 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.ReadMemory;

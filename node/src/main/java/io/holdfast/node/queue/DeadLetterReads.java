@@ -138,7 +138,9 @@ final class DeadLetterReads {
                 .filter(header ->
                         !dropped.contains(header.name()) && !header.name().startsWith(HeaderNames.DEAD_LETTER_PREFIX))
                 .toList();
-        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
+        // A large record may have been accepted only because it was compressed.
+        RecordBatchBuilder builder = new RecordBatchBuilder(
+                record.getSerializedSize() > BYTES_AT_ONCE ? Compression.ZSTD : Compression.NONE);
         builder.add(new LogRecord(letter.timestampMs(), letter.key(), letter.value(), headers));
         return UnsafeByteOperations.unsafeWrap(builder.build());
     }

@@ -1,7 +1,5 @@
 package io.holdfast.node.gateway.kafka;
 
-import io.holdfast.node.gateway.kafka.log.KafkaEpochs;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import io.holdfast.node.consumer.CoordinatedGroups;
 import io.holdfast.node.consumer.GroupOffsets;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -14,6 +12,7 @@ import io.holdfast.node.gateway.kafka.group.KafkaGroupViews;
 import io.holdfast.node.gateway.kafka.group.KafkaGroups;
 import io.holdfast.node.gateway.kafka.group.KafkaMembers;
 import io.holdfast.node.gateway.kafka.group.KafkaOffsets;
+import io.holdfast.node.gateway.kafka.log.KafkaEpochs;
 import io.holdfast.node.gateway.kafka.log.KafkaFetch;
 import io.holdfast.node.gateway.kafka.log.KafkaOffsetLookup;
 import io.holdfast.node.gateway.kafka.share.KafkaShareGroups;
@@ -70,6 +69,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -136,7 +136,8 @@ final class KafkaCalls {
             case PRODUCE -> from.produce().produce((ProduceRequestData) request.body());
             case FETCH -> fetches.fetch(from.context(), (FetchRequestData) request.body(), version);
             case LIST_OFFSETS -> lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body(), version);
-            case OFFSET_FOR_LEADER_EPOCH -> epochs.ends(from.context(), (OffsetForLeaderEpochRequestData) request.body());
+            case OFFSET_FOR_LEADER_EPOCH ->
+                epochs.ends(from.context(), (OffsetForLeaderEpochRequestData) request.body());
             case METADATA -> metadata.describe(from.context(), (MetadataRequestData) request.body(), version);
             case DESCRIBE_CLUSTER ->
                 CompletableFuture.completedFuture(

@@ -70,7 +70,8 @@ public final class KafkaEpochs {
             return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH));
         }
         if (asked.leaderEpoch() >= 0 && asked.leaderEpoch() < current) { // of a deleted topic with this name
-            return CompletableFuture.completedFuture(answer.setLeaderEpoch(asked.leaderEpoch()).setEndOffset(0));
+            return CompletableFuture.completedFuture(
+                    answer.setLeaderEpoch(asked.leaderEpoch()).setEndOffset(0));
         }
         int epoch = current == LeaderEpochs.NONE ? asked.leaderEpoch() : current;
         return KafkaOffsetLookup.end(operations, context, partition)

@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -10,6 +9,7 @@ import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.log.ReadAhead.Place;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
+import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;

@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.node.log.LeaderEpochs;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.util.Timestamps;
@@ -9,6 +8,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.log.RecordTimes.Found;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;

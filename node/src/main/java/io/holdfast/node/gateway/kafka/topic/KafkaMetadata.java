@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.topic;
 
-import io.holdfast.node.log.LeaderEpochs;
 import com.google.common.net.HostAndPort;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
@@ -9,6 +8,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
+import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.Need;
