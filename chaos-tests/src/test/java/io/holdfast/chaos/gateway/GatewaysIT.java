@@ -1,0 +1,275 @@
+package io.holdfast.chaos.gateway;
+
+import java.util.stream.Collectors;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.gateway.Operations.Need;
+import io.holdfast.chaos.gateway.Operations.Row;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Permission;
+import io.holdfast.client.Permission.Action;
+import io.holdfast.client.Permission.ResourceType;
+import io.holdfast.client.UserUpdate;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each protocol needs the same permissions, obeys the same limits, writes the same audit lines and stores the same results. */
+class GatewaysIT {
+    private static final int BYTES_PER_SECOND = 10_000;
+    /** Takes half a second beyond the first one, which is free. */
+    private static final String LARGE = "x".repeat(BYTES_PER_SECOND * 3 / 2);
+
+    private static final Duration LEAST = Duration.ofMillis(400);
+
+    private static final Map<Protocol, Gateway> administrators = new EnumMap<>(Protocol.class);
+    private static EmbeddedCluster cluster;
+    private static HoldfastClient client;
+    private static AuditLines audit;
+    private static int scenes;
+
+    @BeforeAll
+    static void start() throws IOException {
+        audit = new AuditLines();
+        cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.KAFKA));
+        client = cluster.connect();
+        client.security().createUser(Login.ADMINISTRATOR, Login.PASSWORD, List.of("administrator"));
+        for (Protocol protocol : Protocol.values()) {
+            administrators.put(protocol, protocol.open(new Login(cluster, Login.ADMINISTRATOR, true)));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        administrators.values().forEach(Gateway::close);
+        audit.close();
+        client.close();
+        cluster.passed();
+        cluster.close();
+    }
+
+    private static Scene scene(Protocol protocol) {
+        return new Scene("scene-" + ++scenes, client, administrators.get(protocol));
+    }
+
+    private static Login newUser(Scene scene) {
+        String user = "user-of-" + scene.name;
+        client.security().createUser(user, Login.PASSWORD, List.of());
+        return new Login(cluster, user, true);
+    }
+
+    private static void assertRefused(Refused.Kind kind, Runnable request) {
+        assertThatThrownBy(request::run).isInstanceOfSatisfying(Refused.class, refused -> assertThat(refused.kind()).as(refused.getMessage()).isEqualTo(kind));
+    }
+
+    static Stream<Arguments> table() {
+        return Operations.all().stream().flatMap(row -> Stream.of(Protocol.values()).map(protocol -> Arguments.of(Named.of(row.what(), row), protocol)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("table")
+    void shouldAgree(Row row, Protocol protocol) {
+        Scene scene = scene(protocol);
+        row.given().accept(scene);
+        Login login = newUser(scene);
+        Object before = row.stored().apply(scene);
+        List<Permission> needed = row.needs().stream().map(need -> need.of(login.user(), scene.name)).toList();
+        try (Gateway gateway = protocol.open(login)) {
+            Runnable request = () -> row.run().apply(gateway, scene);
+            assertRefused(Refused.Kind.DENIED, request);
+            assertThat(audit.take(login.user())).isNotEmpty().allMatch(line -> line.startsWith(row.call() + " refused"));
+
+            for (Need missing : row.needs()) {
+                List<Permission> others = allBut(missing, login.user(), scene.name);
+                client.security().grant(others);
+                assertRefused(Refused.Kind.DENIED, request);
+                assertThat(audit.take(login.user())).singleElement().asString().startsWith(row.call() + " refused").contains(missing.text(scene.name));
+                client.security().revoke(others);
+            }
+            assertThat(row.stored().apply(scene)).isEqualTo(before);
+
+            client.security().grant(needed);
+            if (protocol == Protocol.KAFKA && row.call().equals("DescribeConsumerGroup")) { // Kafka's request also names the topic
+                client.security().grant(List.of(new Permission(login.user(), Action.DESCRIBE, ResourceType.TOPIC, scene.name)));
+            }
+            assertThat(row.run().apply(gateway, scene)).isEqualTo(row.result());
+            String allowed = row.needs().stream().map(need -> '"' + need.text(scene.name) + '"').collect(Collectors.joining(",", row.call() + " allowed [", "]"));
+            assertThat(audit.take(login.user())).isEqualTo(row.needs().stream().anyMatch(Need::isAdministrative) ? List.of(allowed) : List.of());
+        }
+    }
+
+    /** Every permission for the scene that does not include the missing one. */
+    private static List<Permission> allBut(Need missing, String user, String name) {
+        List<Permission> others = new ArrayList<>();
+        for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)) {
+            for (Action action : Action.values()) {
+                if (type != missing.type() || (action != missing.action() && missing.action() != Action.DESCRIBE)) {
+                    others.add(new Need(action, type).of(user, name));
+                }
+            }
+        }
+        return others;
+    }
+
+    /** A gateway can find a request invalid before the operation sees it. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldCheckAndAuditInvalidRequestsToo(Protocol protocol) {
+        Scene scene = scene(protocol);
+        client.topics().create(scene.name, 2, 1);
+        Login login = newUser(scene);
+        client.security().grant(List.of(new Permission(login.user(), Action.DESCRIBE, ResourceType.TOPIC, "*")));
+        try (Gateway gateway = protocol.open(login)) {
+            Map<String, Runnable> invalid = Map.of(
+                    "CreateTopic", () -> gateway.createTopic("not a name", 1),
+                    "UpdateTopic", () -> gateway.growTopic(scene.name, 1),
+                    "GrantPermissions", () -> gateway.grantConsume(login.user(), "a*b"));
+            invalid.forEach((call, request) -> {
+                assertRefused(Refused.Kind.DENIED, request);
+                assertThat(audit.take(login.user())).singleElement().asString().startsWith(call + " refused");
+            });
+            client.security().updateUser(login.user(), user -> user.addRole("administrator"));
+            invalid.forEach((call, request) -> {
+                assertThatThrownBy(request::run).isInstanceOf(Refused.class);
+                assertThat(audit.take(login.user())).singleElement().asString().startsWith(call + " allowed");
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldListOnlyVisibleTopicsAndAuditNothing(Protocol protocol) {
+        Scene scene = scene(protocol);
+        client.topics().create(scene.name + "-hidden", 1, 1);
+        limited(protocol, scene, user -> user.connections(0), (gateway, login) -> {
+            assertThat(gateway.topics()).containsExactly(scene.name);
+            assertThat(audit.take(login.user())).isEmpty();
+        });
+    }
+
+    /** Runs a test as a user with limits, who may publish to the topic of a scene and read it. */
+    private static void limited(Protocol protocol, Scene scene, Consumer<UserUpdate> limits, BiConsumer<Gateway, Login> test) {
+        scene.createTopic();
+        Login login = newUser(scene);
+        client.security().grant(Stream.of(Action.PUBLISH, Action.CONSUME).map(action -> new Permission(login.user(), action, ResourceType.TOPIC, scene.name)).toList());
+        client.security().updateUser(login.user(), limits);
+        try (Gateway gateway = protocol.open(login)) {
+            test.accept(gateway, login);
+        }
+    }
+
+    private static Duration timeFor(int times, Runnable request) {
+        long began = System.nanoTime();
+        for (int i = 0; i < times; i++) {
+            request.run();
+        }
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldAdmitARecordThatTakesHoursAtThePublishRate(Protocol protocol) {
+        Scene scene = scene(protocol);
+        limited(protocol, scene, user -> user.publishBytesPerSecond(1), (gateway, login) -> {
+            gateway.publish(scene.name, LARGE);
+            assertThat(gateway.read(scene.name)).endsWith(LARGE);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDelayAfterThePublishRate(Protocol protocol) {
+        Scene scene = scene(protocol);
+        limited(protocol, scene, user -> user.publishBytesPerSecond(BYTES_PER_SECOND), (gateway, login) -> assertThat(timeFor(2, () -> gateway.publish(scene.name, LARGE))).isGreaterThan(LEAST));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDelayAfterTheConsumeRate(Protocol protocol) {
+        Scene scene = scene(protocol);
+        limited(protocol, scene, user -> user.consumeBytesPerSecond(BYTES_PER_SECOND), (gateway, login) -> {
+            gateway.publish(scene.name, LARGE);
+            assertThat(timeFor(2, () -> gateway.read(scene.name))).isGreaterThan(LEAST);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDelayAfterTheRequestRate(Protocol protocol) {
+        Scene scene = scene(protocol);
+        limited(protocol, scene, user -> user.requestsPerSecond(4), (gateway, login) -> assertThat(timeFor(7, () -> gateway.endOffset(scene.name))).isGreaterThan(LEAST));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseForAWhileAfterTheRateOfATopic(Protocol protocol) {
+        Scene scene = scene(protocol);
+        scene.createTopic();
+        client.topics().update(scene.name, config -> config.publishBytesPerSecond(1));
+        Gateway gateway = administrators.get(protocol);
+        RunningCluster.await("the partition to refuse", RunningCluster.PATIENCE, () -> {
+            try {
+                gateway.publish(scene.name, LARGE);
+                return false;
+            } catch (Refused refused) {
+                return refused.kind() == Refused.Kind.TEMPORARY;
+            }
+        });
+        assertThat(scene.values()).contains(LARGE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseForAWhileAboveTheLimitOfConnections(Protocol protocol) {
+        Scene scene = scene(protocol);
+        scene.createTopic();
+        Login login = newUser(scene);
+        client.security().updateUser(login.user(), user -> user.connections(1));
+        try (Gateway first = Protocol.GRPC.open(login); Gateway second = protocol.open(login)) {
+            first.topics();
+            assertRefused(Refused.Kind.TEMPORARY, second::topics);
+            assertThat(new HttpGateway(login).send("GET", "/v1/session", "").statusCode()).as("the console keeps its user").isEqualTo(429);
+        }
+        Patience.await(() -> {
+            try (Gateway later = protocol.open(login)) {
+                later.topics();
+            }
+        });
+    }
+
+    @Test
+    void shouldLogInAfterKafkasFirstHandshake() {
+        Login login = newUser(scene(Protocol.KAFKA));
+        SaslHandshakeRequestData plain = new SaslHandshakeRequestData().setMechanism("PLAIN");
+        try (KafkaWire right = new KafkaWire(login); KafkaWire wrong = new KafkaWire(login)) {
+            right.call(plain, 0, new SaslHandshakeResponseData());
+            assertThat(right.exchange(("\0" + login.user() + "\0" + Login.PASSWORD).getBytes(UTF_8))).isEmpty();
+            assertThat(right.call(new MetadataRequestData(), 12, new MetadataResponseData()).brokers()).hasSize(1);
+
+            wrong.call(plain, 0, new SaslHandshakeResponseData());
+            assertThatThrownBy(() -> wrong.exchange(("\0" + login.user() + "\0guessed").getBytes(UTF_8))).isInstanceOf(Refused.class);
+        }
+    }
+}
