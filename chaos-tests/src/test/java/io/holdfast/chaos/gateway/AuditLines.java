@@ -43,8 +43,11 @@ final class AuditLines extends AppenderBase<ILoggingEvent> implements AutoClosea
             } catch (IOException e) {
                 throw new UncheckedIOException(text, e);
             }
-            if (line.get("principal").asText().equals("USER:" + user) && !line.get("from").asText().isEmpty()) {
-                found.add(line.get("call").asText() + (line.get("allowed").asBoolean() ? " allowed " : " refused ") + line.get("needs"));
+            if (line.get("principal").asText().equals("USER:" + user)
+                    && !line.get("from").asText().isEmpty()) {
+                found.add(line.get("call").asText()
+                        + (line.get("allowed").asBoolean() ? " allowed " : " refused ")
+                        + line.get("needs"));
             }
         }
         return found;

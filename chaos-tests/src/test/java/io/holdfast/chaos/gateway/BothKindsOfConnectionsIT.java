@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class BothKindsOfConnectionsIT {
     @Test
     void shouldServeEachProtocolAndTheProbesWithAndWithoutTls() throws IOException {
-        try (EmbeddedCluster cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.KAFKA, "security.plaintext=accept"));
+        try (EmbeddedCluster cluster =
+                        EmbeddedCluster.startSecured(1, List.of(RunningCluster.KAFKA, "security.plaintext=accept"));
                 HoldfastClient client = cluster.connect()) {
             client.security().createUser("anna", Login.PASSWORD, List.of());
             client.topics().create("orders", 1, 1);
@@ -21,11 +22,15 @@ class BothKindsOfConnectionsIT {
                 Login login = new Login(cluster, "anna", isEncrypted);
                 // The probes of the Helm chart use HTTPS as soon as the nodes have certificates.
                 for (String path : List.of("/health/live", "/health/ready", "/metrics")) {
-                    assertThat(new HttpGateway(login).send("GET", path, "").statusCode()).as(path).isEqualTo(200);
+                    assertThat(new HttpGateway(login).send("GET", path, "").statusCode())
+                            .as(path)
+                            .isEqualTo(200);
                 }
                 for (Protocol protocol : Protocol.values()) {
                     try (Gateway gateway = protocol.open(login)) {
-                        assertThat(gateway.topics()).as("%s, encrypted: %s", protocol, isEncrypted).containsExactly("orders");
+                        assertThat(gateway.topics())
+                                .as("%s, encrypted: %s", protocol, isEncrypted)
+                                .containsExactly("orders");
                     }
                 }
             }

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.gateway;
 
-import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -81,11 +81,18 @@ class GatewaysIT {
     }
 
     private static void assertRefused(Refused.Kind kind, Runnable request) {
-        assertThatThrownBy(request::run).isInstanceOfSatisfying(Refused.class, refused -> assertThat(refused.kind()).as(refused.getMessage()).isEqualTo(kind));
+        assertThatThrownBy(request::run)
+                .isInstanceOfSatisfying(
+                        Refused.class,
+                        refused -> assertThat(refused.kind())
+                                .as(refused.getMessage())
+                                .isEqualTo(kind));
     }
 
     static Stream<Arguments> table() {
-        return Operations.all().stream().flatMap(row -> Stream.of(Protocol.values()).map(protocol -> Arguments.of(Named.of(row.what(), row), protocol)));
+        return Operations.all().stream()
+                .flatMap(row -> Stream.of(Protocol.values())
+                        .map(protocol -> Arguments.of(Named.of(row.what(), row), protocol)));
     }
 
     @ParameterizedTest
@@ -95,28 +102,41 @@ class GatewaysIT {
         row.given().accept(scene);
         Login login = newUser(scene);
         Object before = row.stored().apply(scene);
-        List<Permission> needed = row.needs().stream().map(need -> need.of(login.user(), scene.name)).toList();
+        List<Permission> needed = row.needs().stream()
+                .map(need -> need.of(login.user(), scene.name))
+                .toList();
         try (Gateway gateway = protocol.open(login)) {
             Runnable request = () -> row.run().apply(gateway, scene);
             assertRefused(Refused.Kind.DENIED, request);
-            assertThat(audit.take(login.user())).isNotEmpty().allMatch(line -> line.startsWith(row.call() + " refused"));
+            assertThat(audit.take(login.user()))
+                    .isNotEmpty()
+                    .allMatch(line -> line.startsWith(row.call() + " refused"));
 
             for (Need missing : row.needs()) {
                 List<Permission> others = allBut(missing, login.user(), scene.name);
                 client.security().grant(others);
                 assertRefused(Refused.Kind.DENIED, request);
-                assertThat(audit.take(login.user())).singleElement().asString().startsWith(row.call() + " refused").contains(missing.text(scene.name));
+                assertThat(audit.take(login.user()))
+                        .singleElement()
+                        .asString()
+                        .startsWith(row.call() + " refused")
+                        .contains(missing.text(scene.name));
                 client.security().revoke(others);
             }
             assertThat(row.stored().apply(scene)).isEqualTo(before);
 
             client.security().grant(needed);
-            if (protocol == Protocol.KAFKA && row.call().equals("DescribeConsumerGroup")) { // Kafka's request also names the topic
-                client.security().grant(List.of(new Permission(login.user(), Action.DESCRIBE, ResourceType.TOPIC, scene.name)));
+            if (protocol == Protocol.KAFKA
+                    && row.call().equals("DescribeConsumerGroup")) { // Kafka's request also names the topic
+                client.security()
+                        .grant(List.of(new Permission(login.user(), Action.DESCRIBE, ResourceType.TOPIC, scene.name)));
             }
             assertThat(row.run().apply(gateway, scene)).isEqualTo(row.result());
-            String allowed = row.needs().stream().map(need -> '"' + need.text(scene.name) + '"').collect(Collectors.joining(",", row.call() + " allowed [", "]"));
-            assertThat(audit.take(login.user())).isEqualTo(row.needs().stream().anyMatch(Need::isAdministrative) ? List.of(allowed) : List.of());
+            String allowed = row.needs().stream()
+                    .map(need -> '"' + need.text(scene.name) + '"')
+                    .collect(Collectors.joining(",", row.call() + " allowed [", "]"));
+            assertThat(audit.take(login.user()))
+                    .isEqualTo(row.needs().stream().anyMatch(Need::isAdministrative) ? List.of(allowed) : List.of());
         }
     }
 
@@ -170,10 +190,14 @@ class GatewaysIT {
     }
 
     /** Runs a test as a user with limits, who may publish to the topic of a scene and read it. */
-    private static void limited(Protocol protocol, Scene scene, Consumer<UserUpdate> limits, BiConsumer<Gateway, Login> test) {
+    private static void limited(
+            Protocol protocol, Scene scene, Consumer<UserUpdate> limits, BiConsumer<Gateway, Login> test) {
         scene.createTopic();
         Login login = newUser(scene);
-        client.security().grant(Stream.of(Action.PUBLISH, Action.CONSUME).map(action -> new Permission(login.user(), action, ResourceType.TOPIC, scene.name)).toList());
+        client.security()
+                .grant(Stream.of(Action.PUBLISH, Action.CONSUME)
+                        .map(action -> new Permission(login.user(), action, ResourceType.TOPIC, scene.name))
+                        .toList());
         client.security().updateUser(login.user(), limits);
         try (Gateway gateway = protocol.open(login)) {
             test.accept(gateway, login);
@@ -202,7 +226,12 @@ class GatewaysIT {
     @EnumSource
     void shouldDelayAfterThePublishRate(Protocol protocol) {
         Scene scene = scene(protocol);
-        limited(protocol, scene, user -> user.publishBytesPerSecond(BYTES_PER_SECOND), (gateway, login) -> assertThat(timeFor(2, () -> gateway.publish(scene.name, LARGE))).isGreaterThan(LEAST));
+        limited(
+                protocol,
+                scene,
+                user -> user.publishBytesPerSecond(BYTES_PER_SECOND),
+                (gateway, login) -> assertThat(timeFor(2, () -> gateway.publish(scene.name, LARGE)))
+                        .isGreaterThan(LEAST));
     }
 
     @ParameterizedTest
@@ -219,7 +248,12 @@ class GatewaysIT {
     @EnumSource
     void shouldDelayAfterTheRequestRate(Protocol protocol) {
         Scene scene = scene(protocol);
-        limited(protocol, scene, user -> user.requestsPerSecond(4), (gateway, login) -> assertThat(timeFor(7, () -> gateway.endOffset(scene.name))).isGreaterThan(LEAST));
+        limited(
+                protocol,
+                scene,
+                user -> user.requestsPerSecond(4),
+                (gateway, login) -> assertThat(timeFor(7, () -> gateway.endOffset(scene.name)))
+                        .isGreaterThan(LEAST));
     }
 
     @ParameterizedTest
@@ -247,10 +281,13 @@ class GatewaysIT {
         scene.createTopic();
         Login login = newUser(scene);
         client.security().updateUser(login.user(), user -> user.connections(1));
-        try (Gateway first = Protocol.GRPC.open(login); Gateway second = protocol.open(login)) {
+        try (Gateway first = Protocol.GRPC.open(login);
+                Gateway second = protocol.open(login)) {
             first.topics();
             assertRefused(Refused.Kind.TEMPORARY, second::topics);
-            assertThat(new HttpGateway(login).send("GET", "/v1/session", "").statusCode()).as("the console keeps its user").isEqualTo(429);
+            assertThat(new HttpGateway(login).send("GET", "/v1/session", "").statusCode())
+                    .as("the console keeps its user")
+                    .isEqualTo(429);
         }
         Patience.await(() -> {
             try (Gateway later = protocol.open(login)) {
@@ -263,13 +300,18 @@ class GatewaysIT {
     void shouldLogInAfterKafkasFirstHandshake() {
         Login login = newUser(scene(Protocol.KAFKA));
         SaslHandshakeRequestData plain = new SaslHandshakeRequestData().setMechanism("PLAIN");
-        try (KafkaWire right = new KafkaWire(login); KafkaWire wrong = new KafkaWire(login)) {
+        try (KafkaWire right = new KafkaWire(login);
+                KafkaWire wrong = new KafkaWire(login)) {
             right.call(plain, 0, new SaslHandshakeResponseData());
-            assertThat(right.exchange(("\0" + login.user() + "\0" + Login.PASSWORD).getBytes(UTF_8))).isEmpty();
-            assertThat(right.call(new MetadataRequestData(), 12, new MetadataResponseData()).brokers()).hasSize(1);
+            assertThat(right.exchange(("\0" + login.user() + "\0" + Login.PASSWORD).getBytes(UTF_8)))
+                    .isEmpty();
+            assertThat(right.call(new MetadataRequestData(), 12, new MetadataResponseData())
+                            .brokers())
+                    .hasSize(1);
 
             wrong.call(plain, 0, new SaslHandshakeResponseData());
-            assertThatThrownBy(() -> wrong.exchange(("\0" + login.user() + "\0guessed").getBytes(UTF_8))).isInstanceOf(Refused.class);
+            assertThatThrownBy(() -> wrong.exchange(("\0" + login.user() + "\0guessed").getBytes(UTF_8)))
+                    .isInstanceOf(Refused.class);
         }
     }
 }

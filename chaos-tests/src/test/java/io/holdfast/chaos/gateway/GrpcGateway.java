@@ -71,9 +71,14 @@ final class GrpcGateway implements Gateway {
 
     GrpcGateway(Login login) {
         try {
-            connection = Grpc.newChannelBuilder(login.cluster().address(Login.NODE), login.isEncrypted()
-                    ? TlsChannelCredentials.newBuilder().trustManager(login.authority().toFile()).build()
-                    : InsecureChannelCredentials.create()).build();
+            connection = Grpc.newChannelBuilder(
+                            login.cluster().address(Login.NODE),
+                            login.isEncrypted()
+                                    ? TlsChannelCredentials.newBuilder()
+                                            .trustManager(login.authority().toFile())
+                                            .build()
+                                    : InsecureChannelCredentials.create())
+                    .build();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -84,7 +89,8 @@ final class GrpcGateway implements Gateway {
 
     private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
         try {
-            return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(RunningCluster.PATIENCE), request);
+            return ClientCalls.blockingUnaryCall(
+                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(RunningCluster.PATIENCE), request);
         } catch (StatusRuntimeException e) {
             Refusal refusal = Errors.refusal(e);
             throw Refused.ofApi(refusal.reason().name(), refusal.message());
@@ -107,17 +113,31 @@ final class GrpcGateway implements Gateway {
 
     @Override
     public void createTopic(String topic, int partitions) {
-        call(TopicServiceGrpc.getCreateTopicMethod(), CreateTopicRequest.newBuilder().setName(topic).setConfig(TopicConfig.newBuilder().setPartitions(partitions)).build());
+        call(
+                TopicServiceGrpc.getCreateTopicMethod(),
+                CreateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setConfig(TopicConfig.newBuilder().setPartitions(partitions))
+                        .build());
     }
 
     @Override
     public int partitions(String topic) {
-        return call(TopicServiceGrpc.getGetTopicMethod(), GetTopicRequest.newBuilder().setName(topic).build()).getTopic().getConfig().getPartitions();
+        return call(
+                        TopicServiceGrpc.getGetTopicMethod(),
+                        GetTopicRequest.newBuilder().setName(topic).build())
+                .getTopic()
+                .getConfig()
+                .getPartitions();
     }
 
     @Override
     public List<String> topics() {
-        return call(TopicServiceGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance()).getTopicsList().stream().map(Topic::getName).toList();
+        return call(TopicServiceGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance())
+                .getTopicsList()
+                .stream()
+                .map(Topic::getName)
+                .toList();
     }
 
     @Override
@@ -131,103 +151,218 @@ final class GrpcGateway implements Gateway {
     }
 
     private void update(String topic, String field, TopicConfig.Builder config) {
-        call(TopicServiceGrpc.getUpdateTopicMethod(), UpdateTopicRequest.newBuilder().setName(topic).setConfig(config).setUpdateMask(FieldMask.newBuilder().addPaths(field)).build());
+        call(
+                TopicServiceGrpc.getUpdateTopicMethod(),
+                UpdateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setConfig(config)
+                        .setUpdateMask(FieldMask.newBuilder().addPaths(field))
+                        .build());
     }
 
     @Override
     public void trim(String topic, long beforeOffset) {
-        call(TopicServiceGrpc.getTrimTopicMethod(), TrimTopicRequest.newBuilder().setPartition(partition(topic)).setBeforeOffset(beforeOffset).build());
+        call(
+                TopicServiceGrpc.getTrimTopicMethod(),
+                TrimTopicRequest.newBuilder()
+                        .setPartition(partition(topic))
+                        .setBeforeOffset(beforeOffset)
+                        .build());
     }
 
     @Override
     public void deleteTopic(String topic) {
-        call(TopicServiceGrpc.getDeleteTopicMethod(), DeleteTopicRequest.newBuilder().setName(topic).build());
+        call(
+                TopicServiceGrpc.getDeleteTopicMethod(),
+                DeleteTopicRequest.newBuilder().setName(topic).build());
     }
 
     @Override
     public void publish(String topic, String value) {
-        check(call(LogServiceGrpc.getPublishMethod(), PublishRequest.newBuilder().setTopic(topic).addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8(value))).build()).getResults(0).getError());
+        check(call(
+                        LogServiceGrpc.getPublishMethod(),
+                        PublishRequest.newBuilder()
+                                .setTopic(topic)
+                                .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8(value)))
+                                .build())
+                .getResults(0)
+                .getError());
     }
 
     @Override
     public List<String> read(String topic) {
-        return call(LogServiceGrpc.getReadMethod(), ReadRequest.newBuilder().setPartition(partition(topic)).setStart(Start.newBuilder().setOffset(0)).build()).getRecordsList().stream().map(GrpcGateway::value).toList();
+        return call(
+                        LogServiceGrpc.getReadMethod(),
+                        ReadRequest.newBuilder()
+                                .setPartition(partition(topic))
+                                .setStart(Start.newBuilder().setOffset(0))
+                                .build())
+                .getRecordsList()
+                .stream()
+                .map(GrpcGateway::value)
+                .toList();
     }
 
     @Override
     public long endOffset(String topic) {
-        PartitionOffset found = call(LogServiceGrpc.getLookupOffsetsMethod(), LookupOffsetsRequest.newBuilder().addPartitions(partition(topic)).setAt(Start.newBuilder().setLatest(true)).build()).getOffsets(0);
+        PartitionOffset found = call(
+                        LogServiceGrpc.getLookupOffsetsMethod(),
+                        LookupOffsetsRequest.newBuilder()
+                                .addPartitions(partition(topic))
+                                .setAt(Start.newBuilder().setLatest(true))
+                                .build())
+                .getOffsets(0);
         check(found.getError());
         return found.getOffset();
     }
 
     @Override
     public Member join(String group, String topic) {
-        HeartbeatResponse joined = call(ConsumerGroupServiceGrpc.getHeartbeatMethod(), HeartbeatRequest.newBuilder().setGroup(group).setMemberId("member").setJoin(true).addTopics(topic).build());
+        HeartbeatResponse joined = call(
+                ConsumerGroupServiceGrpc.getHeartbeatMethod(),
+                HeartbeatRequest.newBuilder()
+                        .setGroup(group)
+                        .setMemberId("member")
+                        .setJoin(true)
+                        .addTopics(topic)
+                        .build());
         if (joined.getAssignedCount() == 0) {
- throw Refused.notAssigned();
-}
- return new Member(group, topic, "member", joined.getAssigned(0).getOwnership().getOwnershipEpoch());
+            throw Refused.notAssigned();
+        }
+        return new Member(
+                group, topic, "member", joined.getAssigned(0).getOwnership().getOwnershipEpoch());
     }
 
     @Override
     public void commit(Member member, long offset) {
-        Ownership owned = Ownership.newBuilder().setPartition(partition(member.topic())).setOwnershipEpoch(member.epoch()).build();
-        check(call(ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), CommitOffsetsRequest.newBuilder().setGroup(member.group()).setMemberId(member.id()).addOffsets(OffsetCommit.newBuilder().setOwnership(owned).setOffset(offset)).build()).getResults(0).getError());
+        Ownership owned = Ownership.newBuilder()
+                .setPartition(partition(member.topic()))
+                .setOwnershipEpoch(member.epoch())
+                .build();
+        check(call(
+                        ConsumerGroupServiceGrpc.getCommitOffsetsMethod(),
+                        CommitOffsetsRequest.newBuilder()
+                                .setGroup(member.group())
+                                .setMemberId(member.id())
+                                .addOffsets(OffsetCommit.newBuilder()
+                                        .setOwnership(owned)
+                                        .setOffset(offset))
+                                .build())
+                .getResults(0)
+                .getError());
     }
 
     @Override
     public long committed(String group, String topic) {
-        return call(ConsumerGroupServiceGrpc.getDescribeConsumerGroupMethod(), DescribeConsumerGroupRequest.newBuilder().setName(group).build()).getPartitions(0).getCommitted();
+        return call(
+                        ConsumerGroupServiceGrpc.getDescribeConsumerGroupMethod(),
+                        DescribeConsumerGroupRequest.newBuilder().setName(group).build())
+                .getPartitions(0)
+                .getCommitted();
     }
 
     @Override
     public void deleteGroup(String group) {
-        call(ConsumerGroupServiceGrpc.getDeleteConsumerGroupMethod(), DeleteConsumerGroupRequest.newBuilder().setName(group).build());
+        call(
+                ConsumerGroupServiceGrpc.getDeleteConsumerGroupMethod(),
+                DeleteConsumerGroupRequest.newBuilder().setName(group).build());
     }
 
     @Override
     public List<String> lease(String topic, String group) {
-        return call(QueueServiceGrpc.getPollMethod(), PollRequest.newBuilder().setTopic(topic).setGroup(group).setMember("member").setRecordsMax(10).setWait(Durations.fromSeconds(20)).build()).getDeliveriesList().stream().map(one -> value(one.getRecord())).toList();
+        return call(
+                        QueueServiceGrpc.getPollMethod(),
+                        PollRequest.newBuilder()
+                                .setTopic(topic)
+                                .setGroup(group)
+                                .setMember("member")
+                                .setRecordsMax(10)
+                                .setWait(Durations.fromSeconds(20))
+                                .build())
+                .getDeliveriesList()
+                .stream()
+                .map(one -> value(one.getRecord()))
+                .toList();
     }
 
     @Override
     public long floor(String topic, String group) {
-        return call(QueueGroupServiceGrpc.getDescribeQueueGroupMethod(), DescribeQueueGroupRequest.newBuilder().setTopic(topic).setName(group).build()).getPartitions(0).getFloor();
+        return call(
+                        QueueGroupServiceGrpc.getDescribeQueueGroupMethod(),
+                        DescribeQueueGroupRequest.newBuilder()
+                                .setTopic(topic)
+                                .setName(group)
+                                .build())
+                .getPartitions(0)
+                .getFloor();
     }
 
     @Override
     public void seekQueue(String topic, String group, long offset) {
-        call(QueueGroupServiceGrpc.getSeekQueueGroupMethod(), SeekQueueGroupRequest.newBuilder().setTopic(topic).setName(group).setTo(Start.newBuilder().setOffset(offset)).build());
+        call(
+                QueueGroupServiceGrpc.getSeekQueueGroupMethod(),
+                SeekQueueGroupRequest.newBuilder()
+                        .setTopic(topic)
+                        .setName(group)
+                        .setTo(Start.newBuilder().setOffset(offset))
+                        .build());
     }
 
     @Override
     public void deleteQueue(String topic, String group) {
-        call(QueueGroupServiceGrpc.getDeleteQueueGroupMethod(), DeleteQueueGroupRequest.newBuilder().setTopic(topic).setName(group).build());
+        call(
+                QueueGroupServiceGrpc.getDeleteQueueGroupMethod(),
+                DeleteQueueGroupRequest.newBuilder()
+                        .setTopic(topic)
+                        .setName(group)
+                        .build());
     }
 
     @Override
     public void setPassword(String user, String password) {
-        call(SecurityServiceGrpc.getUpdateUserMethod(), UpdateUserRequest.newBuilder().setName(user).setPassword(password).build());
+        call(
+                SecurityServiceGrpc.getUpdateUserMethod(),
+                UpdateUserRequest.newBuilder()
+                        .setName(user)
+                        .setPassword(password)
+                        .build());
     }
 
     @Override
     public void limitPublishRate(String user, long bytesPerSecond) {
-        call(SecurityServiceGrpc.getUpdateUserMethod(), UpdateUserRequest.newBuilder().setName(user).setLimits(UserLimits.newBuilder().setPublishBytesPerSecond(bytesPerSecond)).setUpdateMask(FieldMask.newBuilder().addPaths("publish_bytes_per_second")).build());
+        call(
+                SecurityServiceGrpc.getUpdateUserMethod(),
+                UpdateUserRequest.newBuilder()
+                        .setName(user)
+                        .setLimits(UserLimits.newBuilder().setPublishBytesPerSecond(bytesPerSecond))
+                        .setUpdateMask(FieldMask.newBuilder().addPaths("publish_bytes_per_second"))
+                        .build());
     }
 
     @Override
     public void grantConsume(String user, String topic) {
-        call(SecurityServiceGrpc.getGrantPermissionsMethod(), GrantPermissionsRequest.newBuilder().addPermissions(consume(user, topic)).build());
+        call(
+                SecurityServiceGrpc.getGrantPermissionsMethod(),
+                GrantPermissionsRequest.newBuilder()
+                        .addPermissions(consume(user, topic))
+                        .build());
     }
 
     @Override
     public void revokeConsume(String user, String topic) {
-        call(SecurityServiceGrpc.getRevokePermissionsMethod(), RevokePermissionsRequest.newBuilder().addPermissions(consume(user, topic)).build());
+        call(
+                SecurityServiceGrpc.getRevokePermissionsMethod(),
+                RevokePermissionsRequest.newBuilder()
+                        .addPermissions(consume(user, topic))
+                        .build());
     }
 
     private static Permission.Builder consume(String user, String topic) {
-        return Permission.newBuilder().setGrantee(user).setAction(Action.ACTION_CONSUME).setResourceType(ResourceType.RESOURCE_TYPE_TOPIC).setResource(topic);
+        return Permission.newBuilder()
+                .setGrantee(user)
+                .setAction(Action.ACTION_CONSUME)
+                .setResourceType(ResourceType.RESOURCE_TYPE_TOPIC)
+                .setResource(topic);
     }
 
     @Override

@@ -23,13 +23,17 @@ final class HttpGateway implements Gateway {
 
     HttpGateway(Login login) {
         this.login = login;
-        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(login.tls()).build();
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(login.tls())
+                .build();
     }
 
     /** Sends a request, and returns whatever the node answers. */
     HttpResponse<String> send(String method, String path, String body) {
         String node = URI.create(login.cluster().metricsUrl(Login.NODE)).getAuthority();
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create((login.isEncrypted() ? "https://" : "http://") + node + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create((login.isEncrypted() ? "https://" : "http://") + node + path))
                 .timeout(RunningCluster.PATIENCE)
                 .header("Authorization", login.basic())
                 .header("Content-Type", "application/json")
@@ -113,22 +117,31 @@ final class HttpGateway implements Gateway {
 
     @Override
     public long endOffset(String topic) {
-        return call("POST", "offsets:lookup", "{'partitions':[{'topic':'%s'}],'at':{'latest':true}}".formatted(topic)).at("/offsets/0/offset").asLong();
+        return call("POST", "offsets:lookup", "{'partitions':[{'topic':'%s'}],'at':{'latest':true}}".formatted(topic))
+                .at("/offsets/0/offset")
+                .asLong();
     }
 
     @Override
     public Member join(String group, String topic) {
-        JsonNode joined = call("POST", "consumerGroups/" + group + ":heartbeat", "{'memberId':'member','join':true,'topics':['%s']}".formatted(topic));
+        JsonNode joined = call(
+                "POST",
+                "consumerGroups/" + group + ":heartbeat",
+                "{'memberId':'member','join':true,'topics':['%s']}".formatted(topic));
         if (joined.path("assigned").isEmpty()) {
- throw Refused.notAssigned();
-}
- return new Member(group, topic, "member", joined.findPath("ownershipEpoch").asLong());
+            throw Refused.notAssigned();
+        }
+        return new Member(
+                group, topic, "member", joined.findPath("ownershipEpoch").asLong());
     }
 
     @Override
     public void commit(Member member, long offset) {
-        call("POST", "consumerGroups/" + member.group() + ":commitOffsets",
-            "{'memberId':'%s','offsets':[{'ownership':{'partition':{'topic':'%s'},'ownershipEpoch':%d},'offset':%d}]}".formatted(member.id(), member.topic(), member.epoch(), offset));
+        call(
+                "POST",
+                "consumerGroups/" + member.group() + ":commitOffsets",
+                "{'memberId':'%s','offsets':[{'ownership':{'partition':{'topic':'%s'},'ownershipEpoch':%d},'offset':%d}]}"
+                        .formatted(member.id(), member.topic(), member.epoch(), offset));
     }
 
     @Override
@@ -143,7 +156,8 @@ final class HttpGateway implements Gateway {
 
     @Override
     public List<String> lease(String topic, String group) {
-        return call("POST", queue(topic, group) + ":poll", "{'member':'member','recordsMax':10,'wait':'20s'}").findValuesAsText("value");
+        return call("POST", queue(topic, group) + ":poll", "{'member':'member','recordsMax':10,'wait':'20s'}")
+                .findValuesAsText("value");
     }
 
     @Override
@@ -182,7 +196,8 @@ final class HttpGateway implements Gateway {
     }
 
     private static String consume(String user, String topic) {
-        return "{'permissions':[{'grantee':'%s','action':'CONSUME','resourceType':'TOPIC','resource':'%s'}]}".formatted(user, topic);
+        return "{'permissions':[{'grantee':'%s','action':'CONSUME','resourceType':'TOPIC','resource':'%s'}]}"
+                .formatted(user, topic);
     }
 
     /** Java 17 cannot close its client. The connection ends with the node. */

@@ -120,20 +120,29 @@ final class KafkaGateway implements Gateway {
 
     private static List<String> values(BaseRecords records) {
         List<String> values = new ArrayList<>();
-        ((MemoryRecords) records).records().forEach(one -> values.add(UTF_8.decode(one.value()).toString()));
+        ((MemoryRecords) records)
+                .records()
+                .forEach(one -> values.add(UTF_8.decode(one.value()).toString()));
         return values;
     }
 
     @Override
     public void createTopic(String topic, int partitions) {
         CreateTopicsRequestData request = new CreateTopicsRequestData();
-        request.topics().add(new CreatableTopic().setName(topic).setNumPartitions(partitions).setReplicationFactor((short) -1));
+        request.topics()
+                .add(new CreatableTopic()
+                        .setName(topic)
+                        .setNumPartitions(partitions)
+                        .setReplicationFactor((short) -1));
         check(only(call(request, 7, new CreateTopicsResponseData()).topics()).errorCode());
     }
 
     private MetadataResponseTopic metadata(String topic) {
-        MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false).setTopics(List.of(new MetadataRequestTopic().setName(topic)));
-        MetadataResponseTopic found = only(call(request, 12, new MetadataResponseData()).topics());
+        MetadataRequestData request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(false)
+                .setTopics(List.of(new MetadataRequestTopic().setName(topic)));
+        MetadataResponseTopic found =
+                only(call(request, 12, new MetadataResponseData()).topics());
         check(found.errorCode());
         return found;
     }
@@ -145,63 +154,103 @@ final class KafkaGateway implements Gateway {
 
     @Override
     public List<String> topics() {
-        return call(new MetadataRequestData().setTopics(null), 12, new MetadataResponseData()).topics().stream().map(MetadataResponseTopic::name).toList();
+        return call(new MetadataRequestData().setTopics(null), 12, new MetadataResponseData()).topics().stream()
+                .map(MetadataResponseTopic::name)
+                .toList();
     }
 
     @Override
     public void growTopic(String topic, int partitions) {
         CreatePartitionsRequestData request = new CreatePartitionsRequestData();
-        request.topics().add(new CreatePartitionsTopic().setName(topic).setCount(partitions).setAssignments(null));
-        check(only(call(request, 3, new CreatePartitionsResponseData()).results()).errorCode());
+        request.topics()
+                .add(new CreatePartitionsTopic()
+                        .setName(topic)
+                        .setCount(partitions)
+                        .setAssignments(null));
+        check(only(call(request, 3, new CreatePartitionsResponseData()).results())
+                .errorCode());
     }
 
     @Override
     public void retainFor(String topic, Duration time) {
-        AlterConfigsResource resource = new AlterConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id()).setResourceName(topic);
+        AlterConfigsResource resource = new AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName(topic);
         resource.configs().add(new AlterableConfig().setName("retention.ms").setValue(Long.toString(time.toMillis())));
         IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
-        check(only(call(request, 1, new IncrementalAlterConfigsResponseData()).responses()).errorCode());
+        check(only(call(request, 1, new IncrementalAlterConfigsResponseData()).responses())
+                .errorCode());
     }
 
     @Override
     public void trim(String topic, long beforeOffset) {
-        DeleteRecordsRequestData request = new DeleteRecordsRequestData().setTopics(List.of(new DeleteRecordsTopic().setName(topic).setPartitions(List.of(new DeleteRecordsPartition().setOffset(beforeOffset)))));
-        check(only(only(call(request, 2, new DeleteRecordsResponseData()).topics()).partitions()).errorCode());
+        DeleteRecordsRequestData request = new DeleteRecordsRequestData()
+                .setTopics(List.of(new DeleteRecordsTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(new DeleteRecordsPartition().setOffset(beforeOffset)))));
+        check(only(only(call(request, 2, new DeleteRecordsResponseData()).topics())
+                        .partitions())
+                .errorCode());
     }
 
     @Override
     public void deleteTopic(String topic) {
-        check(only(call(new DeleteTopicsRequestData().setTopicNames(List.of(topic)), 5, new DeleteTopicsResponseData()).responses()).errorCode());
+        check(only(call(new DeleteTopicsRequestData().setTopicNames(List.of(topic)), 5, new DeleteTopicsResponseData())
+                        .responses())
+                .errorCode());
     }
 
     @Override
     public void publish(String topic, String value) {
-        MemoryRecords batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value.getBytes(UTF_8)));
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-        request.topicData().add(new TopicProduceData().setName(topic).setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
-        check(only(only(call(request, 11, new ProduceResponseData()).responses()).partitionResponses()).errorCode());
+        MemoryRecords batch = MemoryRecords.withRecords(
+                Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value.getBytes(UTF_8)));
+        ProduceRequestData request =
+                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+        request.topicData()
+                .add(new TopicProduceData()
+                        .setName(topic)
+                        .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
+        check(only(only(call(request, 11, new ProduceResponseData()).responses())
+                        .partitionResponses())
+                .errorCode());
     }
 
     @Override
     public List<String> read(String topic) {
-        FetchRequestData request = new FetchRequestData().setMaxBytes(BYTES_MAX).setTopics(List.of(new FetchTopic().setTopic(topic).setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(BYTES_MAX)))));
-        var found = only(only(call(request, 12, new FetchResponseData()).responses()).partitions());
+        FetchRequestData request = new FetchRequestData()
+                .setMaxBytes(BYTES_MAX)
+                .setTopics(List.of(new FetchTopic()
+                        .setTopic(topic)
+                        .setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(BYTES_MAX)))));
+        var found = only(
+                only(call(request, 12, new FetchResponseData()).responses()).partitions());
         check(found.errorCode());
         return values(found.records());
     }
 
     @Override
     public long endOffset(String topic) {
-        ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(List.of(new ListOffsetsPartition().setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)))));
-        var found = only(only(call(request, 7, new ListOffsetsResponseData()).topics()).partitions());
+        ListOffsetsRequestData request = new ListOffsetsRequestData()
+                .setReplicaId(-1)
+                .setTopics(List.of(new ListOffsetsTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(
+                                new ListOffsetsPartition().setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)))));
+        var found = only(
+                only(call(request, 7, new ListOffsetsResponseData()).topics()).partitions());
         check(found.errorCode());
         return found.offset();
     }
 
     @Override
     public Member join(String group, String topic) {
-        ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData().setGroupId(group).setMemberId("member").setRebalanceTimeoutMs(TIMEOUT_MS).setSubscribedTopicNames(List.of(topic)).setTopicPartitions(List.of());
+        ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("member")
+                .setRebalanceTimeoutMs(TIMEOUT_MS)
+                .setSubscribedTopicNames(List.of(topic))
+                .setTopicPartitions(List.of());
         ConsumerGroupHeartbeatResponseData joined = call(request, 1, new ConsumerGroupHeartbeatResponseData());
         check(joined.errorCode());
         if (joined.assignment() == null || joined.assignment().topicPartitions().isEmpty()) {
@@ -212,14 +261,23 @@ final class KafkaGateway implements Gateway {
 
     @Override
     public void commit(Member member, long offset) {
-        OffsetCommitRequestData request = new OffsetCommitRequestData().setGroupId(member.group()).setMemberId(member.id()).setGenerationIdOrMemberEpoch((int) member.epoch())
-            .setTopics(List.of(new OffsetCommitRequestTopic().setName(member.topic()).setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)))));
-        check(only(only(call(request, 9, new OffsetCommitResponseData()).topics()).partitions()).errorCode());
+        OffsetCommitRequestData request = new OffsetCommitRequestData()
+                .setGroupId(member.group())
+                .setMemberId(member.id())
+                .setGenerationIdOrMemberEpoch((int) member.epoch())
+                .setTopics(List.of(new OffsetCommitRequestTopic()
+                        .setName(member.topic())
+                        .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)))));
+        check(only(only(call(request, 9, new OffsetCommitResponseData()).topics())
+                        .partitions())
+                .errorCode());
     }
 
     @Override
     public long committed(String group, String topic) {
-        OffsetFetchRequestData request = new OffsetFetchRequestData().setGroupId(group).setTopics(List.of(new OffsetFetchRequestTopic().setName(topic).setPartitionIndexes(List.of(0))));
+        OffsetFetchRequestData request = new OffsetFetchRequestData()
+                .setGroupId(group)
+                .setTopics(List.of(new OffsetFetchRequestTopic().setName(topic).setPartitionIndexes(List.of(0))));
         OffsetFetchResponseData response = call(request, 7, new OffsetFetchResponseData());
         check(response.errorCode());
         var found = only(only(response.topics()).partitions());
@@ -229,7 +287,9 @@ final class KafkaGateway implements Gateway {
 
     @Override
     public void deleteGroup(String group) {
-        check(only(call(new DeleteGroupsRequestData().setGroupsNames(List.of(group)), 2, new DeleteGroupsResponseData()).results()).errorCode());
+        check(only(call(new DeleteGroupsRequestData().setGroupsNames(List.of(group)), 2, new DeleteGroupsResponseData())
+                        .results())
+                .errorCode());
     }
 
     @Override
@@ -240,7 +300,12 @@ final class KafkaGateway implements Gateway {
         }
         var wanted = new ShareFetchRequestData.FetchTopic().setTopicId(id);
         wanted.partitions().add(new ShareFetchRequestData.FetchPartition());
-        ShareFetchRequestData request = new ShareFetchRequestData().setGroupId(group).setMemberId(Uuid.randomUuid().toString()).setMaxRecords(10).setMaxBytes(BYTES_MAX).setMaxWaitMs(TIMEOUT_MS);
+        ShareFetchRequestData request = new ShareFetchRequestData()
+                .setGroupId(group)
+                .setMemberId(Uuid.randomUuid().toString())
+                .setMaxRecords(10)
+                .setMaxBytes(BYTES_MAX)
+                .setMaxWaitMs(TIMEOUT_MS);
         request.topics().add(wanted);
         ShareFetchResponseData response = call(request, 1, new ShareFetchResponseData());
         check(response.errorCode());
@@ -251,8 +316,12 @@ final class KafkaGateway implements Gateway {
 
     @Override
     public long floor(String topic, String group) {
-        DescribeShareGroupOffsetsRequestData request = new DescribeShareGroupOffsetsRequestData().setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of(new DescribeShareGroupOffsetsRequestTopic().setTopicName(topic)))));
-        var found = only(call(request, 0, new DescribeShareGroupOffsetsResponseData()).groups());
+        DescribeShareGroupOffsetsRequestData request = new DescribeShareGroupOffsetsRequestData()
+                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(group)
+                        .setTopics(List.of(new DescribeShareGroupOffsetsRequestTopic().setTopicName(topic)))));
+        var found = only(
+                call(request, 0, new DescribeShareGroupOffsetsResponseData()).groups());
         check(found.errorCode());
         return only(only(found.topics()).partitions()).startOffset();
     }
@@ -260,44 +329,88 @@ final class KafkaGateway implements Gateway {
     @Override
     public void seekQueue(String topic, String group, long offset) {
         AlterShareGroupOffsetsRequestData request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
-        request.topics().add(new AlterShareGroupOffsetsRequestTopic().setTopicName(topic).setPartitions(List.of(new AlterShareGroupOffsetsRequestPartition().setStartOffset(offset))));
-        check(only(only(call(request, 0, new AlterShareGroupOffsetsResponseData()).responses()).partitions()).errorCode());
+        request.topics()
+                .add(new AlterShareGroupOffsetsRequestTopic()
+                        .setTopicName(topic)
+                        .setPartitions(List.of(new AlterShareGroupOffsetsRequestPartition().setStartOffset(offset))));
+        check(only(only(call(request, 0, new AlterShareGroupOffsetsResponseData())
+                                .responses())
+                        .partitions())
+                .errorCode());
     }
 
     @Override
     public void deleteQueue(String topic, String group) {
-        DeleteShareGroupOffsetsRequestData request = new DeleteShareGroupOffsetsRequestData().setGroupId(group).setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic)));
-        check(only(call(request, 0, new DeleteShareGroupOffsetsResponseData()).responses()).errorCode());
+        DeleteShareGroupOffsetsRequestData request = new DeleteShareGroupOffsetsRequestData()
+                .setGroupId(group)
+                .setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic)));
+        check(only(call(request, 0, new DeleteShareGroupOffsetsResponseData()).responses())
+                .errorCode());
     }
 
     @Override
     public void setPassword(String user, String password) {
         byte[] salt = "0123456789abcdefghijklmno".getBytes(UTF_8);
-        ScramCredentialUpsertion change = new ScramCredentialUpsertion().setName(user).setMechanism(ScramMechanism.SCRAM_SHA_256.type()).setIterations(ITERATIONS).setSalt(salt);
+        ScramCredentialUpsertion change = new ScramCredentialUpsertion()
+                .setName(user)
+                .setMechanism(ScramMechanism.SCRAM_SHA_256.type())
+                .setIterations(ITERATIONS)
+                .setSalt(salt);
         try {
-            change.setSaltedPassword(new ScramFormatter(ScramMechanism.SCRAM_SHA_256).saltedPassword(password, salt, ITERATIONS));
+            change.setSaltedPassword(
+                    new ScramFormatter(ScramMechanism.SCRAM_SHA_256).saltedPassword(password, salt, ITERATIONS));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
-        check(only(call(new AlterUserScramCredentialsRequestData().setUpsertions(List.of(change)), 0, new AlterUserScramCredentialsResponseData()).results()).errorCode());
+        check(only(call(
+                                new AlterUserScramCredentialsRequestData().setUpsertions(List.of(change)),
+                                0,
+                                new AlterUserScramCredentialsResponseData())
+                        .results())
+                .errorCode());
     }
 
     @Override
     public void limitPublishRate(String user, long bytesPerSecond) {
-        EntryData entry = new EntryData().setEntity(List.of(new EntityData().setEntityType("user").setEntityName(user))).setOps(List.of(new OpData().setKey("producer_byte_rate").setValue((double) bytesPerSecond)));
-        check(only(call(new AlterClientQuotasRequestData().setEntries(List.of(entry)), 1, new AlterClientQuotasResponseData()).entries()).errorCode());
+        EntryData entry = new EntryData()
+                .setEntity(List.of(new EntityData().setEntityType("user").setEntityName(user)))
+                .setOps(List.of(new OpData().setKey("producer_byte_rate").setValue((double) bytesPerSecond)));
+        check(only(call(
+                                new AlterClientQuotasRequestData().setEntries(List.of(entry)),
+                                1,
+                                new AlterClientQuotasResponseData())
+                        .entries())
+                .errorCode());
     }
 
     @Override
     public void grantConsume(String user, String topic) {
-        AclCreation acl = new AclCreation().setResourceType(ResourceType.TOPIC.code()).setResourceName(topic).setResourcePatternType(PatternType.LITERAL.code()).setPrincipal("User:" + user).setHost("*").setOperation(AclOperation.READ.code()).setPermissionType(AclPermissionType.ALLOW.code());
-        check(only(call(new CreateAclsRequestData().setCreations(List.of(acl)), 3, new CreateAclsResponseData()).results()).errorCode());
+        AclCreation acl = new AclCreation()
+                .setResourceType(ResourceType.TOPIC.code())
+                .setResourceName(topic)
+                .setResourcePatternType(PatternType.LITERAL.code())
+                .setPrincipal("User:" + user)
+                .setHost("*")
+                .setOperation(AclOperation.READ.code())
+                .setPermissionType(AclPermissionType.ALLOW.code());
+        check(only(call(new CreateAclsRequestData().setCreations(List.of(acl)), 3, new CreateAclsResponseData())
+                        .results())
+                .errorCode());
     }
 
     @Override
     public void revokeConsume(String user, String topic) {
-        DeleteAclsFilter filter = new DeleteAclsFilter().setResourceTypeFilter(ResourceType.TOPIC.code()).setResourceNameFilter(topic).setPatternTypeFilter(PatternType.LITERAL.code()).setPrincipalFilter("User:" + user).setHostFilter("*").setOperation(AclOperation.READ.code()).setPermissionType(AclPermissionType.ALLOW.code());
-        check(only(call(new DeleteAclsRequestData().setFilters(List.of(filter)), 3, new DeleteAclsResponseData()).filterResults()).errorCode());
+        DeleteAclsFilter filter = new DeleteAclsFilter()
+                .setResourceTypeFilter(ResourceType.TOPIC.code())
+                .setResourceNameFilter(topic)
+                .setPatternTypeFilter(PatternType.LITERAL.code())
+                .setPrincipalFilter("User:" + user)
+                .setHostFilter("*")
+                .setOperation(AclOperation.READ.code())
+                .setPermissionType(AclPermissionType.ALLOW.code());
+        check(only(call(new DeleteAclsRequestData().setFilters(List.of(filter)), 3, new DeleteAclsResponseData())
+                        .filterResults())
+                .errorCode());
     }
 
     @Override

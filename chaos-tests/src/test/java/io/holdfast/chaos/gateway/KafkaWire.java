@@ -43,16 +43,21 @@ final class KafkaWire implements AutoCloseable {
     }
 
     void logIn() {
-        check(call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1, new SaslHandshakeResponseData()).errorCode());
+        check(call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1, new SaslHandshakeResponseData())
+                .errorCode());
         byte[] said = ("\0" + login.user() + "\0" + Login.PASSWORD).getBytes(UTF_8);
-        check(call(new SaslAuthenticateRequestData().setAuthBytes(said), 1, new SaslAuthenticateResponseData()).errorCode());
+        check(call(new SaslAuthenticateRequestData().setAuthBytes(said), 1, new SaslAuthenticateResponseData())
+                .errorCode());
     }
 
     /** Sends a request, and fills an empty response. */
     <T extends ApiMessage> T call(ApiMessage request, int inVersion, T response) {
         short version = (short) inVersion;
         ApiMessageType api = ApiMessageType.fromApiKey(request.apiKey());
-        RequestHeaderData header = new RequestHeaderData().setRequestApiKey(request.apiKey()).setRequestApiVersion(version).setClientId("client");
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(request.apiKey())
+                .setRequestApiVersion(version)
+                .setClientId("client");
         short headerVersion = api.requestHeaderVersion(version);
         ObjectSerializationCache cache = new ObjectSerializationCache();
         ByteBuffer bytes = ByteBuffer.allocate(header.size(cache, headerVersion) + request.size(cache, version));
@@ -67,7 +72,11 @@ final class KafkaWire implements AutoCloseable {
     /** Sends a frame, and returns the next one. Clients connect again after the node has closed a connection. */
     byte[] exchange(byte[] frame) {
         try {
-            socket.getOutputStream().write(ByteBuffer.allocate(Integer.BYTES + frame.length).putInt(frame.length).put(frame).array());
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(Integer.BYTES + frame.length)
+                            .putInt(frame.length)
+                            .put(frame)
+                            .array());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             return in.readNBytes(in.readInt());
         } catch (SocketTimeoutException e) {
@@ -81,7 +90,13 @@ final class KafkaWire implements AutoCloseable {
     static void check(short code) {
         Errors error = Errors.forCode(code);
         if (error != Errors.NONE) {
-            throw new Refused(error.exception() instanceof AuthorizationException ? Refused.Kind.DENIED : error.exception() instanceof RetriableException ? Refused.Kind.TEMPORARY : Refused.Kind.PERMANENT, error.name());
+            throw new Refused(
+                    error.exception() instanceof AuthorizationException
+                            ? Refused.Kind.DENIED
+                            : error.exception() instanceof RetriableException
+                                    ? Refused.Kind.TEMPORARY
+                                    : Refused.Kind.PERMANENT,
+                    error.name());
         }
     }
 

@@ -30,7 +30,8 @@ final class Operations {
 
         /** As the audit log has it. */
         String text(String name) {
-            return (action + " " + (type == ResourceType.CLUSTER ? "the cluster" : type + " '" + name + "'")).toLowerCase(Locale.ROOT);
+            return (action + " " + (type == ResourceType.CLUSTER ? "the cluster" : type + " '" + name + "'"))
+                    .toLowerCase(Locale.ROOT);
         }
 
         boolean isAdministrative() {
@@ -43,36 +44,207 @@ final class Operations {
      * @param run returns the result: the answer, or what is stored afterwards
      * @param stored what a refused request must leave as it is
      */
-    record Row(String what, String call, List<Need> needs, Consumer<Scene> given, BiFunction<Gateway, Scene, Object> run, Function<Scene, Object> stored, Object result) {}
+    record Row(
+            String what,
+            String call,
+            List<Need> needs,
+            Consumer<Scene> given,
+            BiFunction<Gateway, Scene, Object> run,
+            Function<Scene, Object> stored,
+            Object result) {}
 
     private Operations() {}
 
     static List<Row> all() {
         return List.of(
-            change("create a topic", "CreateTopic", topic(CREATE), scene -> {}, (by, scene) -> by.createTopic(scene.name, 2), Scene::partitionCounts, List.of(2)),
-            question("describe a topic", "GetTopic", topic(DESCRIBE), Scene::createTopic, (by, scene) -> by.partitions(scene.name), 1),
-            change("add partitions", "UpdateTopic", topic(ALTER), Scene::createTopic, (by, scene) -> by.growTopic(scene.name, 2), Scene::partitionCounts, List.of(2)),
-            change("change the retention", "UpdateTopic", topic(ALTER), Scene::createTopic, (by, scene) -> by.retainFor(scene.name, HOUR), scene -> String.valueOf(scene.client.topics().get(scene.name).config().retainFor()), HOUR.toString()),
-            change("trim", "TrimTopic", topic(DELETE), Scene::createTopic, (by, scene) -> by.trim(scene.name, 1), Scene::values, List.of("b")),
-            change("delete a topic", "DeleteTopic", topic(DELETE), Scene::createTopic, (by, scene) -> by.deleteTopic(scene.name), Scene::partitionCounts, List.of()),
-            change("publish", "Publish", topic(PUBLISH), Scene::createTopic, (by, scene) -> by.publish(scene.name, "c"), Scene::values, List.of("a", "b", "c")),
-            question("read", "Read", topic(CONSUME), Scene::createTopic, (by, scene) -> by.read(scene.name), List.of("a", "b")),
-            question("look up an offset", "LookupOffsets", topic(DESCRIBE), Scene::createTopic, (by, scene) -> by.endOffset(scene.name), 2L),
-            change("join a group", "Heartbeat", member(), Scene::createGroup, (by, scene) -> Patience.await(() -> by.join(scene.name, scene.name)), scene -> scene.client.consumerGroups().describe(scene.name).members().size(), 1),
-            change("commit", "CommitOffsets", member(), Scene::createMember, (by, scene) -> by.commit(scene.member(), 2), scene -> scene.client.consumerGroups().describe(scene.name).partitions().get(0).committed(), 2L),
-            question("see a committed offset", "DescribeConsumerGroup", group(DESCRIBE), Scene::createGroup, (by, scene) -> by.committed(scene.name, scene.name), 1L),
-            change("delete a group", "DeleteConsumerGroup", group(DELETE), Scene::createGroup, (by, scene) -> by.deleteGroup(scene.name), scene -> scene.client.consumerGroups().list().stream().anyMatch(group -> group.name().equals(scene.name)), false),
-            question("lease records", "Poll", member(), Scene::createQueue, (by, scene) -> by.lease(scene.name, scene.name), List.of("a", "b")),
-            question("describe a queue group", "DescribeQueueGroup", group(DESCRIBE), Scene::createQueue, (by, scene) -> by.floor(scene.name, scene.name), 0L),
-            change("seek a queue group", "SeekQueueGroup", moving(ALTER), Scene::createQueue, (by, scene) -> by.seekQueue(scene.name, scene.name, 1), scene -> scene.client.queueGroups().describe(scene.name, scene.name).partitions().get(0).floor(), 1L),
-            change("delete a queue group", "DeleteQueueGroup", moving(DELETE), Scene::createQueue, (by, scene) -> by.deleteQueue(scene.name, scene.name), scene -> scene.client.queueGroups().list(scene.name).size(), 0),
-            change("set a password", "UpdateUser", cluster(), Scene::createUser, (by, scene) -> by.setPassword(scene.name, Login.PASSWORD), scene -> scene.user().hasPassword(), true),
-            change("set a limit", "UpdateUser", cluster(), Scene::createUser, (by, scene) -> by.limitPublishRate(scene.name, 1_000), scene -> scene.user().limits().publishBytesPerSecond(), 1_000L),
-            change("grant", "GrantPermissions", cluster(), Scene::createUser, (by, scene) -> by.grantConsume(scene.name, scene.name), Operations::permitted, List.of(CONSUME)),
-            change("revoke", "RevokePermissions", cluster(), Scene::createConsumer, (by, scene) -> by.revokeConsume(scene.name, scene.name), Operations::permitted, List.of()));
+                change(
+                        "create a topic",
+                        "CreateTopic",
+                        topic(CREATE),
+                        scene -> {},
+                        (by, scene) -> by.createTopic(scene.name, 2),
+                        Scene::partitionCounts,
+                        List.of(2)),
+                question(
+                        "describe a topic",
+                        "GetTopic",
+                        topic(DESCRIBE),
+                        Scene::createTopic,
+                        (by, scene) -> by.partitions(scene.name),
+                        1),
+                change(
+                        "add partitions",
+                        "UpdateTopic",
+                        topic(ALTER),
+                        Scene::createTopic,
+                        (by, scene) -> by.growTopic(scene.name, 2),
+                        Scene::partitionCounts,
+                        List.of(2)),
+                change(
+                        "change the retention",
+                        "UpdateTopic",
+                        topic(ALTER),
+                        Scene::createTopic,
+                        (by, scene) -> by.retainFor(scene.name, HOUR),
+                        scene -> String.valueOf(
+                                scene.client.topics().get(scene.name).config().retainFor()),
+                        HOUR.toString()),
+                change(
+                        "trim",
+                        "TrimTopic",
+                        topic(DELETE),
+                        Scene::createTopic,
+                        (by, scene) -> by.trim(scene.name, 1),
+                        Scene::values,
+                        List.of("b")),
+                change(
+                        "delete a topic",
+                        "DeleteTopic",
+                        topic(DELETE),
+                        Scene::createTopic,
+                        (by, scene) -> by.deleteTopic(scene.name),
+                        Scene::partitionCounts,
+                        List.of()),
+                change(
+                        "publish",
+                        "Publish",
+                        topic(PUBLISH),
+                        Scene::createTopic,
+                        (by, scene) -> by.publish(scene.name, "c"),
+                        Scene::values,
+                        List.of("a", "b", "c")),
+                question(
+                        "read",
+                        "Read",
+                        topic(CONSUME),
+                        Scene::createTopic,
+                        (by, scene) -> by.read(scene.name),
+                        List.of("a", "b")),
+                question(
+                        "look up an offset",
+                        "LookupOffsets",
+                        topic(DESCRIBE),
+                        Scene::createTopic,
+                        (by, scene) -> by.endOffset(scene.name),
+                        2L),
+                change(
+                        "join a group",
+                        "Heartbeat",
+                        member(),
+                        Scene::createGroup,
+                        (by, scene) -> Patience.await(() -> by.join(scene.name, scene.name)),
+                        scene -> scene.client
+                                .consumerGroups()
+                                .describe(scene.name)
+                                .members()
+                                .size(),
+                        1),
+                change(
+                        "commit",
+                        "CommitOffsets",
+                        member(),
+                        Scene::createMember,
+                        (by, scene) -> by.commit(scene.member(), 2),
+                        scene -> scene.client
+                                .consumerGroups()
+                                .describe(scene.name)
+                                .partitions()
+                                .get(0)
+                                .committed(),
+                        2L),
+                question(
+                        "see a committed offset",
+                        "DescribeConsumerGroup",
+                        group(DESCRIBE),
+                        Scene::createGroup,
+                        (by, scene) -> by.committed(scene.name, scene.name),
+                        1L),
+                change(
+                        "delete a group",
+                        "DeleteConsumerGroup",
+                        group(DELETE),
+                        Scene::createGroup,
+                        (by, scene) -> by.deleteGroup(scene.name),
+                        scene -> scene.client.consumerGroups().list().stream()
+                                .anyMatch(group -> group.name().equals(scene.name)),
+                        false),
+                question(
+                        "lease records",
+                        "Poll",
+                        member(),
+                        Scene::createQueue,
+                        (by, scene) -> by.lease(scene.name, scene.name),
+                        List.of("a", "b")),
+                question(
+                        "describe a queue group",
+                        "DescribeQueueGroup",
+                        group(DESCRIBE),
+                        Scene::createQueue,
+                        (by, scene) -> by.floor(scene.name, scene.name),
+                        0L),
+                change(
+                        "seek a queue group",
+                        "SeekQueueGroup",
+                        moving(ALTER),
+                        Scene::createQueue,
+                        (by, scene) -> by.seekQueue(scene.name, scene.name, 1),
+                        scene -> scene.client
+                                .queueGroups()
+                                .describe(scene.name, scene.name)
+                                .partitions()
+                                .get(0)
+                                .floor(),
+                        1L),
+                change(
+                        "delete a queue group",
+                        "DeleteQueueGroup",
+                        moving(DELETE),
+                        Scene::createQueue,
+                        (by, scene) -> by.deleteQueue(scene.name, scene.name),
+                        scene -> scene.client.queueGroups().list(scene.name).size(),
+                        0),
+                change(
+                        "set a password",
+                        "UpdateUser",
+                        cluster(),
+                        Scene::createUser,
+                        (by, scene) -> by.setPassword(scene.name, Login.PASSWORD),
+                        scene -> scene.user().hasPassword(),
+                        true),
+                change(
+                        "set a limit",
+                        "UpdateUser",
+                        cluster(),
+                        Scene::createUser,
+                        (by, scene) -> by.limitPublishRate(scene.name, 1_000),
+                        scene -> scene.user().limits().publishBytesPerSecond(),
+                        1_000L),
+                change(
+                        "grant",
+                        "GrantPermissions",
+                        cluster(),
+                        Scene::createUser,
+                        (by, scene) -> by.grantConsume(scene.name, scene.name),
+                        Operations::permitted,
+                        List.of(CONSUME)),
+                change(
+                        "revoke",
+                        "RevokePermissions",
+                        cluster(),
+                        Scene::createConsumer,
+                        (by, scene) -> by.revokeConsume(scene.name, scene.name),
+                        Operations::permitted,
+                        List.of()));
     }
 
-    private static Row change(String what, String call, List<Need> needs, Consumer<Scene> given, BiConsumer<Gateway, Scene> run, Function<Scene, Object> stored, Object result) {
+    private static Row change(
+            String what,
+            String call,
+            List<Need> needs,
+            Consumer<Scene> given,
+            BiConsumer<Gateway, Scene> run,
+            Function<Scene, Object> stored,
+            Object result) {
         BiFunction<Gateway, Scene, Object> storing = (by, scene) -> {
             run.accept(by, scene);
             return stored.apply(scene);
@@ -80,7 +252,13 @@ final class Operations {
         return new Row(what, call, needs, given, storing, stored, result);
     }
 
-    private static Row question(String what, String call, List<Need> needs, Consumer<Scene> given, BiFunction<Gateway, Scene, Object> ask, Object answer) {
+    private static Row question(
+            String what,
+            String call,
+            List<Need> needs,
+            Consumer<Scene> given,
+            BiFunction<Gateway, Scene, Object> ask,
+            Object answer) {
         return new Row(what, call, needs, given, ask, Scene::values, answer);
     }
 
@@ -105,6 +283,8 @@ final class Operations {
     }
 
     private static List<Action> permitted(Scene scene) {
-        return scene.client.security().permissions(scene.name).stream().map(Permission::action).toList();
+        return scene.client.security().permissions(scene.name).stream()
+                .map(Permission::action)
+                .toList();
     }
 }

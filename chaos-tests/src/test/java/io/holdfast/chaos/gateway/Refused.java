@@ -32,10 +32,10 @@ final class Refused extends RuntimeException {
     }
 
     static Refused notAssigned() {
- return new Refused(Kind.TEMPORARY, "the member has no partition yet");
-}
+        return new Refused(Kind.TEMPORARY, "the member has no partition yet");
+    }
 
- Kind kind() {
+    Kind kind() {
         return kind;
     }
 }

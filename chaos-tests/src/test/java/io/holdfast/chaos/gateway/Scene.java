@@ -59,7 +59,11 @@ final class Scene {
 
     void createQueue() {
         createTopic();
-        client.queueGroups().create(name, name, QueueGroupConfig.builder().start(Position.offset(0)).build());
+        client.queueGroups()
+                .create(
+                        name,
+                        name,
+                        QueueGroupConfig.builder().start(Position.offset(0)).build());
     }
 
     void createUser() {
@@ -80,10 +84,16 @@ final class Scene {
     }
 
     List<Integer> partitionCounts() {
-        return client.topics().list(name).stream().filter(topic -> topic.name().equals(name)).map(topic -> topic.config().partitions()).toList();
+        return client.topics().list(name).stream()
+                .filter(topic -> topic.name().equals(name))
+                .map(topic -> topic.config().partitions())
+                .toList();
     }
 
     User user() {
-        return client.security().users().stream().filter(user -> user.name().equals(name)).findAny().orElseThrow();
+        return client.security().users().stream()
+                .filter(user -> user.name().equals(name))
+                .findAny()
+                .orElseThrow();
     }
 }
