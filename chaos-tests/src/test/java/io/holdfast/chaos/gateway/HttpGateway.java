@@ -72,7 +72,7 @@ final class HttpGateway implements Gateway {
 
     @Override
     public void createTopic(String topic, int partitions) {
-        call("POST", "topics", "{'name':'%s','config':{'partitions':%d}}".formatted(topic, partitions));
+        call("POST", "topics", "{'name':'%s','config':{'partitions':%s}}".formatted(topic, partitions));
     }
 
     @Override
@@ -87,17 +87,17 @@ final class HttpGateway implements Gateway {
 
     @Override
     public void growTopic(String topic, int partitions) {
-        call("PATCH", "topics/" + topic, "{'partitions':%d}".formatted(partitions));
+        call("PATCH", "topics/" + topic, "{'partitions':%s}".formatted(partitions));
     }
 
     @Override
     public void retainFor(String topic, Duration time) {
-        call("PATCH", "topics/" + topic, "{'retainFor':'%ds'}".formatted(time.toSeconds()));
+        call("PATCH", "topics/" + topic, "{'retainFor':'%ss'}".formatted(time.toSeconds()));
     }
 
     @Override
     public void trim(String topic, long beforeOffset) {
-        call("POST", "topics/" + topic + "/partitions/0:trim", "{'beforeOffset':%d}".formatted(beforeOffset));
+        call("POST", "topics/" + topic + "/partitions/0:trim", "{'beforeOffset':%s}".formatted(beforeOffset));
     }
 
     @Override
@@ -140,7 +140,7 @@ final class HttpGateway implements Gateway {
         call(
                 "POST",
                 "consumerGroups/" + member.group() + ":commitOffsets",
-                "{'memberId':'%s','offsets':[{'ownership':{'partition':{'topic':'%s'},'ownershipEpoch':%d},'offset':%d}]}"
+                "{'memberId':'%s','offsets':[{'ownership':{'partition':{'topic':'%s'},'ownershipEpoch':%s},'offset':%s}]}"
                         .formatted(member.id(), member.topic(), member.epoch(), offset));
     }
 
@@ -167,7 +167,7 @@ final class HttpGateway implements Gateway {
 
     @Override
     public void seekQueue(String topic, String group, long offset) {
-        call("POST", queue(topic, group) + ":seek", "{'to':{'offset':%d}}".formatted(offset));
+        call("POST", queue(topic, group) + ":seek", "{'to':{'offset':%s}}".formatted(offset));
     }
 
     @Override
@@ -182,7 +182,7 @@ final class HttpGateway implements Gateway {
 
     @Override
     public void limitPublishRate(String user, long bytesPerSecond) {
-        call("PATCH", "users/" + user, "{'limits':{'publishBytesPerSecond':%d}}".formatted(bytesPerSecond));
+        call("PATCH", "users/" + user, "{'limits':{'publishBytesPerSecond':%s}}".formatted(bytesPerSecond));
     }
 
     @Override
