@@ -3,6 +3,7 @@ package io.holdfast.chaos.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.RunningCluster;
@@ -106,7 +107,8 @@ class GatewaysIT {
                 .map(need -> need.of(login.user(), scene.name))
                 .toList();
         try (Gateway gateway = protocol.open(login)) {
-            Runnable request = () -> row.run().apply(gateway, scene);
+            Runnable request =
+                    () -> fail("accepted, with the result %s", row.run().apply(gateway, scene));
             assertRefused(Refused.Kind.DENIED, request);
             assertThat(audit.take(login.user()))
                     .isNotEmpty()
