@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /** Deletes abandoned groups in the shards that this node leads. A group for which a topic keeps records never expires. */
 final class GroupExpiry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupExpiry.class);
-    private static final long ROUND_MS = 30_000;
+    /** Shorter than the usual time to hibernate: a deletion that only woke its shard succeeds in the next round. */
+    private static final long ROUND_MS = 10_000;
 
     private final ClusterState state;
     private final GroupShards shards;
