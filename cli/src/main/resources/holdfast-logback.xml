@@ -1,9 +1,11 @@
 <configuration>
   <!-- Client commands speak for themselves; nodes log here. Level of everything: -Dholdfast.log=DEBUG -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
+  <conversionRule conversionWord="printableMessage" class="io.holdfast.cli.log.PrintableMessage"/>
+  <conversionRule conversionWord="printableTrace" class="io.holdfast.cli.log.PrintableTrace"/>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <encoder><pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg%n</pattern></encoder>
+    <encoder><pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %printableMessage%n%printableTrace</pattern></encoder>
   </appender>
   <logger name="org.apache.ratis" level="${holdfast.log.raft:-WARN}"/>
   <!-- Says with stack traces what is part of life: peers that are down, groups that are not open yet. -->

@@ -226,7 +226,7 @@ final class ConsumeCommand implements Callable<Integer> {
             }
             if (consumer.assignment().isEmpty()) {
                 Output.error("no partition was assigned: other members own them, or their sessions have not expired"
-                        + " yet: holdfast group describe " + of);
+                        + " yet: holdfast group describe " + ShellWords.quote(of));
             }
         }
         return 0;

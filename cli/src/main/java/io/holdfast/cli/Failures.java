@@ -1,5 +1,7 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.local.LocalNode;
+import io.holdfast.cli.log.PrintableTrace;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
@@ -31,7 +33,7 @@ final class Failures {
 
     static String refusal(ParameterException wrong) {
         String name = wrong.getCommandLine().getCommandSpec().qualifiedName();
-        StringBuilder line = new StringBuilder(name).append(": ").append(firstLine(wrong.getMessage()));
+        StringBuilder line = new StringBuilder(name).append(": ").append(withoutClassNames(wrong.getMessage()));
         if (wrong instanceof UnmatchedArgumentException unmatched) {
             List<String> suggestions = unmatched.getSuggestions().stream()
                     .map(one -> one.startsWith("-") ? one : name + " " + one)
@@ -45,8 +47,8 @@ final class Failures {
         return line.append(" (").append(name).append(" --help)").toString();
     }
 
-    /** Reports the exception of a command. Throws unexpected ones on, so that their stack trace is printed. */
-    static int explain(Exception failure, CommandLine command) throws Exception {
+    /** Reports the exception of a command. Prints the stack trace of an unexpected one. */
+    static int explain(Exception failure, CommandLine command) {
         String name = command.getCommandSpec().qualifiedName();
         if (failure instanceof OutputException output) {
             return explain(output, name);
@@ -59,6 +61,10 @@ final class Failures {
             Output.error(name + ": " + failure.getMessage());
             return Main.EXIT_FAILED;
         }
+        if (failure instanceof LocalNode.StartFailure) {
+            (name + ": " + failure.getMessage()).replace("\t", "    ").lines().forEach(Output::error);
+            return Main.EXIT_FAILED;
+        }
         if (failure instanceof IOException || failure instanceof UncheckedIOException) {
             Output.error(
                     name + ": " + (failure instanceof FileSystemException file ? text(file) : failure.getMessage()));
@@ -67,7 +73,8 @@ final class Failures {
         if (failure instanceof IllegalArgumentException && failure.getMessage() != null) { // of invalid settings
             return refuse(new ParameterException(command, failure.getMessage()));
         }
-        throw failure;
+        Output.errorText(PrintableTrace.of(failure));
+        return Main.EXIT_FAILED;
     }
 
     /** Prints nothing if the next program of a pipeline has stopped reading. */
@@ -78,9 +85,8 @@ final class Failures {
         return Main.EXIT_FAILED;
     }
 
-    private static String firstLine(@Nullable String message) {
-        String first = message == null ? "" : message.lines().findFirst().orElse("");
-        return EXCEPTION_NAME.matcher(first).replaceAll("");
+    private static String withoutClassNames(@Nullable String message) {
+        return message == null ? "" : EXCEPTION_NAME.matcher(message).replaceAll("");
     }
 
     /** These exceptions name the file in their message, but the problem only in their class. */

@@ -1,5 +1,7 @@
 package io.holdfast.cli;
 
+import io.holdfast.text.Printable;
+
 /** One line on standard error that is rewritten as work proceeds. Without a terminal, prints a new line each time. */
 public final class Progress {
     private static final long EVERY_NANOS = 200_000_000L;
@@ -16,8 +18,9 @@ public final class Progress {
         }
         shownAt = now;
         if (terminal) {
-            Output.errorText("\r" + text + " ".repeat(Math.max(0, width - text.length())));
-            width = text.length();
+            String shown = Printable.of(text);
+            Output.errorText("\r" + shown + " ".repeat(Math.max(0, width - shown.length())));
+            width = shown.length();
         } else {
             Output.error(text);
         }

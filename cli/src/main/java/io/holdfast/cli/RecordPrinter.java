@@ -1,8 +1,11 @@
 package io.holdfast.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.text.Printable;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +52,8 @@ final class RecordPrinter {
 
     private static byte[] json(ReceivedRecord record) {
         try {
-            return JSON.writeValueAsBytes(RecordText.json(record));
+            return Printable.of(new String(JSON.writeValueAsBytes(RecordText.json(record)), UTF_8))
+                    .getBytes(UTF_8);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e); // it is a tree of text and numbers
         }

@@ -138,7 +138,9 @@ public final class RecordText {
             return "-";
         }
         String text = new String(bytes, UTF_8).replaceAll("\\p{Cntrl}", " ");
-        return text.length() <= BRIEF_CHARACTERS ? text : text.substring(0, BRIEF_CHARACTERS) + "...";
+        return text.codePointCount(0, text.length()) <= BRIEF_CHARACTERS
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, BRIEF_CHARACTERS)) + "...";
     }
 
     private static void put(ObjectNode object, String name, byte @Nullable [] bytes) {

@@ -1,10 +1,12 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.local.LocalNode;
+import io.holdfast.cli.log.PrintableMessage;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
+import io.holdfast.text.Printable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,9 +55,9 @@ final class ServerCommand implements Callable<Integer> {
                     .append("\n  ")
                     .append(setting.key())
                     .append(" = ")
-                    .append(config.values().get(setting));
+                    .append(Printable.of(String.valueOf(config.values().get(setting))));
         }
-        LOG.info("holdfast {} starts with{}", Version.current(), effective);
+        LOG.info(PrintableMessage.LINES, "holdfast {} starts with{}", Version.current(), effective);
         Node node = Node.start(config, Version.current(), ServerCommand::die);
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

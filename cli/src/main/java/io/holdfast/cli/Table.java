@@ -1,9 +1,10 @@
 package io.holdfast.cli;
 
+import io.holdfast.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints rows in aligned columns. */
+/** Prints rows in aligned columns. Control characters in cells are escaped. */
 public final class Table {
     private final List<String[]> rows = new ArrayList<>();
 
@@ -14,7 +15,7 @@ public final class Table {
     public void row(Object... cells) {
         String[] row = new String[cells.length];
         for (int i = 0; i < cells.length; i++) {
-            row[i] = String.valueOf(cells[i]);
+            row[i] = Printable.of(String.valueOf(cells[i]));
         }
         rows.add(row);
     }

@@ -276,7 +276,7 @@ public final class BenchCommand implements Runnable {
             boolean toStandardOutput = "-".equals(json);
             result.summary().forEach(toStandardOutput ? Output::error : Output::line);
             if (toStandardOutput) {
-                Output.line(result.toJson());
+                Output.lines(result.toJson().lines().toList());
             } else if (json != null) {
                 Files.writeString(Path.of(json), result.toJson() + "\n");
             }

@@ -234,7 +234,7 @@ public final class LocalNode {
         while (!isReady()) {
             boolean dead = !isRunning();
             if (dead || System.nanoTime() > deadline) {
-                throw new IOException("node " + id + (dead ? " has died" : " is not ready after " + patience)
+                throw new StartFailure("node " + id + (dead ? " has died" : " is not ready after " + patience)
                         + "; its log " + logFile() + " ends with:\n" + logTail());
             }
             try {
@@ -243,6 +243,15 @@ public final class LocalNode {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);
             }
+        }
+    }
+
+    /** Its message has several lines, because it includes the end of the node's log. */
+    public static final class StartFailure extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private StartFailure(String message) {
+            super(message);
         }
     }
 

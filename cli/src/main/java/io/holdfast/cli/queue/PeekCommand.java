@@ -126,7 +126,7 @@ public final class PeekCommand implements Callable<Integer> {
 
     private static void printObjects(List<QueuedRecord> records) throws IOException {
         ObjectMapper json = new ObjectMapper();
-        StringBuilder lines = new StringBuilder();
+        List<String> lines = new ArrayList<>();
         for (QueuedRecord queued : records) {
             @Nullable ReceivedRecord record = queued.record();
             ObjectNode object = record == null ? json.createObjectNode() : RecordText.json(record);
@@ -140,8 +140,8 @@ public final class PeekCommand implements Callable<Integer> {
             if (queued.remaining() != null) {
                 object.put("remaining_ms", queued.remaining().toMillis());
             }
-            lines.append(json.writeValueAsString(object)).append('\n');
+            lines.add(json.writeValueAsString(object));
         }
-        Output.text(lines.toString());
+        Output.lines(lines);
     }
 }

@@ -99,16 +99,16 @@ public final class QueueCommand extends QueueGroupCommand implements Runnable {
             QueueLeases queue = client.queueLeases(topic, group, member);
             List<QueueLeases.Leased> leased = queue.poll(count, wait, lease);
             ObjectMapper json = new ObjectMapper();
-            StringBuilder lines = new StringBuilder();
+            List<String> lines = new ArrayList<>();
             for (QueueLeases.Leased one : leased) {
                 ObjectNode object = RecordText.json(one.record());
                 object.put("lease", one.lease().toString());
                 object.put("delivery", one.deliveryCount());
                 object.put("failures", one.failureCount());
-                lines.append(json.writeValueAsString(object)).append('\n');
+                lines.add(json.writeValueAsString(object));
             }
             try {
-                Output.text(lines.toString());
+                Output.lines(lines);
             } catch (OutputException e) { // nobody can settle the leases
                 queue.settle(leased.stream()
                         .map(one -> new Settlement(one.lease(), Settlement.Outcome.RELEASE, null, ""))

@@ -7,8 +7,8 @@ import io.holdfast.node.request.Audit;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.text.Printable;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ public final class AuditLog implements Audit {
         if (!refusal.isEmpty()) {
             line.put("reason", shortened(refusal));
         }
-        log.info("{}", printable(line.toString()));
+        log.info("{}", Printable.of(line.toString()));
         if (events != null && needs.stream().anyMatch(Need::isAdministrative)) {
             events.add(event(context, call, needs, refusal.isEmpty()), refusal.isEmpty());
         }
@@ -63,34 +63,14 @@ public final class AuditLog implements Audit {
 
     private static String event(RequestContext context, String call, List<Need> needs, boolean isPermitted) {
         Principal principal = context.principal();
-        return shortened(
-                printable((principal.isNode() ? "node " + principal.name() : "user '" + principal.name() + "'") + " at "
+        return shortened(Printable.of(
+                (principal.isNode() ? "node " + principal.name() : "user '" + principal.name() + "'") + " at "
                         + context.from()
                         + (isPermitted ? " called " : " was refused ") + call + ": "
                         + needs.stream()
                                 .limit(NEEDS_MAX)
                                 .map(need -> shortened(need.toString()))
                                 .collect(Collectors.joining(", "))));
-    }
-
-    /** Escapes, as JSON does, each character that a terminal or a reader of logs would obey instead of showing it. */
-    private static String printable(String text) {
-        StringBuilder shown = new StringBuilder(text.length());
-        text.codePoints().forEach(point -> {
-            switch (Character.getType(point)) {
-                case Character.CONTROL,
-                        Character.FORMAT,
-                        Character.LINE_SEPARATOR,
-                        Character.PARAGRAPH_SEPARATOR,
-                        Character.SURROGATE -> {
-                    for (char unit : Character.toChars(point)) {
-                        shown.append('\\').append('u').append(HexFormat.of().toHexDigits(unit));
-                    }
-                }
-                default -> shown.appendCodePoint(point);
-            }
-        });
-        return shown.toString();
     }
 
     private static String shortened(String text) {
