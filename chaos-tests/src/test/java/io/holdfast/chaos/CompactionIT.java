@@ -127,7 +127,7 @@ class CompactionIT extends HealthyCluster {
         CommandLineRun.run(0, "produce", "forgetful", lines.toString(), "--key-separator", "=", "-a", address);
         CommandLineRun.run(
                 0, "produce", "forgetful", Files.writeString(lines, "a\n").toString(), "--delete", "-a", address);
-        Files.writeString(lines, "c=3\n"); // the last record of a log stays
+        Files.writeString(lines, "c=3 three\n"); // the last record of a log stays
         CommandLineRun.run(0, "produce", "forgetful", lines.toString(), "--key-separator", "=", "-a", address);
         TestCluster.await(
                 "only what was not deleted", PATIENCE, () -> forgetful.read(1).equals(List.of("1 b 2", "3 c 3")));
