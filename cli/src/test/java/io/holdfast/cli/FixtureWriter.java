@@ -1,0 +1,105 @@
+package io.holdfast.cli;
+
+import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalNode;
+import io.holdfast.client.HoldfastClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Has a version write {@link StoredState}, and keeps its files as the fixtures of its feature level. The property {@code holdfast.jars} names
+ * the folder with the jars of that version: see docs/HACKING.md.
+ */
+@EnabledIfSystemProperty(named = "holdfast.jars", matches = ".+")
+class FixtureWriter {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final String classPath = System.getProperty("holdfast.jars") + "/*";
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void write() throws Exception {
+        for (String engine : List.of("ratis", "shared")) {
+            write(engine, "stopped");
+            write(engine, "killed");
+        }
+    }
+
+    private void write(String engine, String end) throws Exception {
+        String name = engine + "-" + end;
+        LocalCluster cluster =
+                LocalCluster.createOnFreePorts(folder.resolve(name), 1, List.of("partitions:", "  engine: " + engine));
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092"));
+        try {
+            cluster.start(PATIENCE);
+            int level;
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                level = client.cluster().describe().featureLevel();
+                new StoredState(level, client, node.host() + ":9092").write();
+            }
+            Path fixtures = Files.createDirectories(Path.of("src/test/resources/level-" + level));
+            if (name.equals("ratis-stopped")) {
+                zip(backUp(node), fixtures.resolve("backup.zip"));
+            }
+            if (end.equals("stopped")) {
+                node.stop(PATIENCE);
+            }
+            node.kill();
+            zip(node.dataDirectory(), fixtures.resolve(name + ".zip"));
+        } finally {
+            cluster.kill();
+        }
+    }
+
+    private Path backUp(LocalNode node) throws IOException, InterruptedException {
+        Path backup = folder.resolve("backup");
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process command = new ProcessBuilder(
+                        java,
+                        "-cp",
+                        classPath,
+                        Main.class.getName(),
+                        "backup",
+                        "create",
+                        backup.toString(),
+                        "-a",
+                        node.address())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("backup.log").toFile())
+                .start();
+        if (command.waitFor() != 0) {
+            throw new IOException(Files.readString(folder.resolve("backup.log")));
+        }
+        return backup;
+    }
+
+    /** Leaves out native libraries, and the text logs of RocksDB, which describe the machine. */
+    private static void zip(Path tree, Path archive) throws IOException {
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(archive));
+                Stream<Path> files = Files.walk(tree)) {
+            for (Path file : files.sorted().skip(1).toList()) {
+                String name = tree.relativize(file).toString();
+                if (Files.isDirectory(file)) {
+                    out.putNextEntry(new ZipEntry(name + "/"));
+                } else if (!name.matches("state/LOG.*|.*\\.so")) {
+                    out.putNextEntry(new ZipEntry(name));
+                    Files.copy(file, out);
+                }
+            }
+        }
+    }
+}

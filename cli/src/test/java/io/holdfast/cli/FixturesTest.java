@@ -1,0 +1,92 @@
+package io.holdfast.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.node.Node;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens what each feature level has written: see {@link FixtureWriter}. A level without fixtures fails. */
+class FixturesTest {
+    private static final String KAFKA = "listen.kafka-port=9092";
+
+    private final String host = OneNode.newHost();
+
+    @TempDir
+    Path folder;
+
+    static IntStream levels() {
+        return IntStream.rangeClosed(1, FeatureLevel.KNOWN);
+    }
+
+    static Stream<Arguments> directories() {
+        return levels().boxed()
+                .flatMap(level -> Stream.of("ratis", "shared")
+                        .flatMap(
+                                engine -> Stream.of("stopped", "killed").map(end -> Arguments.of(level, engine, end))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("directories")
+    void shouldOpenADataDirectoryWhole(int level, String engine, String end) throws Exception {
+        Path data = unzip(level, engine + "-" + end);
+
+        try (Node node = OneNode.start(data, host, KAFKA, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address());
+                Producer producer = client.newProducer()) {
+            StoredState state = new StoredState(level, client, host + ":9092");
+            state.assertRecordsAndGroups();
+            state.assertLeasesAndUsers();
+            assertThat(client.cluster().describe().featureLevel()).isEqualTo(level);
+            assertThat(producer.send(ProducerRecord.of("orders", null, new byte[1]))
+                            .join()
+                            .offset())
+                    .isEqualTo(20);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void shouldRestoreABackup(int level) throws Exception {
+        Path backup = unzip(level, "backup");
+
+        try (Node node = OneNode.start(folder.resolve("data"), host, KAFKA);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("backup", "verify", backup.toString());
+            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+
+            new StoredState(level, client, host + ":9092").assertRecordsAndGroups();
+        }
+    }
+
+    private Path unzip(int level, String name) throws IOException {
+        String resource = "/level-" + level + "/" + name + ".zip";
+        InputStream bytes = getClass().getResourceAsStream(resource);
+        assertThat(bytes).as("fixture %s", resource).isNotNull();
+        Path tree = Files.createDirectory(folder.resolve(name));
+        try (ZipInputStream in = new ZipInputStream(bytes)) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(tree.resolve(entry.getName()));
+                } else {
+                    Files.copy(in, tree.resolve(entry.getName()));
+                }
+            }
+        }
+        return tree;
+    }
+}
