@@ -1,0 +1,63 @@
+package io.holdfast.chaos.upgrade;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The released version, built from git once. The property {@code holdfast.released} can name a folder that has its jars already. */
+record Release(Path jars) {
+    private static final String COMMIT = "5b603a84";
+
+    static Release build() throws IOException, InterruptedException {
+        String given = System.getProperty("holdfast.released", "");
+        if (!given.isEmpty()) {
+            return new Release(Path.of(given));
+        }
+        Path source =
+                Files.createDirectories(Path.of("target", "released-" + COMMIT).toAbsolutePath());
+        Path jars = source.resolve("target/launcher/cli");
+        if (!Files.exists(jars.resolve("built"))) {
+            Path log = source.resolve("build.log");
+            Process build = new ProcessBuilder(
+                            "sh",
+                            "-c",
+                            "git archive \"$1\" | tar -x -C \"$2\" && \"$2/holdfast\" --version",
+                            "sh",
+                            COMMIT,
+                            source.toString())
+                    .directory(new File(".."))
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
+            if (build.waitFor() != 0) {
+                throw new IOException("cannot build commit " + COMMIT + ": " + Files.readString(log));
+            }
+        }
+        return new Release(jars);
+    }
+
+    String classPath() {
+        return jars + "/*";
+    }
+
+    /** Starts the released command, which uses the released Java client. Its errors go to a file beside its output. */
+    Process start(Path output, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dlogback.configurationFile=holdfast-logback.xml",
+                "-Dholdfast.log=ERROR",
+                "-cp",
+                classPath(),
+                "io.holdfast.cli.Main"));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .redirectOutput(output.toFile())
+                .redirectError(new File(output + ".errors"))
+                .start();
+    }
+}

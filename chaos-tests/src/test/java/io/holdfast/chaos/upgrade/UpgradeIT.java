@@ -1,0 +1,174 @@
+package io.holdfast.chaos.upgrade;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.chaos.LogChecker;
+import io.holdfast.chaos.NodeArchive;
+import io.holdfast.chaos.RunningCluster;
+import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalNode;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Partitioner;
+import io.holdfast.client.Position;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Upgrades a cluster of the released version node by node under load, goes back, upgrades again and raises the feature level. */
+@Tag("slow")
+class UpgradeIT {
+    private static final int PARTITIONS = 3;
+    private static final TopicConfig OF_LEVEL_2 =
+            TopicConfig.builder().partitioner(Partitioner.KAFKA).build();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
+    private LocalCluster cluster;
+    private HoldfastClient client;
+    private ReleasedClients load;
+    private KafkaProducer<String, String> kafka;
+    private final List<String> sentByKafka = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    @Timeout(1_800) // includes the build of the released version
+    void shouldLoseNothingAndKeepTheWayBack(String engine) throws Exception {
+        Release release = Release.build();
+        cluster = LocalCluster.createOnFreePorts(folder, 3, List.of("partitions:", "  engine: " + engine));
+        cluster.setMoreJvmOptions(List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:+UseSerialGC"));
+        cluster.nodes().forEach(node -> node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092")));
+        cluster.setClassPath(release.classPath());
+        String addresses = String.join(",", cluster.addresses());
+        try {
+            cluster.start(PATIENCE);
+            client = HoldfastClient.connect(addresses);
+            client.topics().create("numbers", PARTITIONS, 3);
+            client.topics().create("steps", PARTITIONS, 3);
+            try (ReleasedClients clients = new ReleasedClients(release, folder, addresses, "numbers");
+                    KafkaProducer<String, String> producer =
+                            new KafkaProducer<>(kafkaSettings(), new StringSerializer(), new StringSerializer())) {
+                load = clients;
+                kafka = producer;
+                upgradeAndReturn(release);
+                assertOnEachNode("numbers", load.finish());
+                assertOnEachNode("steps", sentByKafka);
+            }
+            assertRefusesTheReleasedVersion(release);
+        } finally {
+            if (client != null) {
+                client.close();
+            }
+            cluster.kill();
+        }
+    }
+
+    private void upgradeAndReturn(Release release) throws Exception {
+        install(NodeArchive.jars());
+        assertThat(client.cluster().describe().featureLevel()).isEqualTo(1);
+        assertThatThrownBy(() -> client.topics().create("too-early", OF_LEVEL_2))
+                .hasMessageContainingAll("feature level 2", "holdfast cluster upgrade");
+        assertThat(useKafka("at-level-1")).isEmpty();
+        assertThat(client.topics().get("at-level-1").config().partitioner()).isNotEqualTo(Partitioner.KAFKA);
+
+        install(release.classPath());
+        install(NodeArchive.jars());
+        client.cluster().raiseFeatureLevel();
+
+        assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
+        assertThat(useKafka("at-level-2")).contains(1);
+        assertThat(client.topics().get("at-level-2").config().partitioner()).isEqualTo(Partitioner.KAFKA);
+        awaitLoad();
+    }
+
+    /** Gives one node after the other this version. */
+    private void install(String classPath) throws Exception {
+        cluster.setClassPath(classPath);
+        for (LocalNode node : cluster.nodes()) {
+            awaitLoad();
+            node.stop(PATIENCE);
+            node.start();
+            node.awaitReady(PATIENCE);
+        }
+        awaitLoad();
+    }
+
+    private void awaitLoad() throws Exception {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            String value = "step " + sentByKafka.size();
+            kafka.send(new ProducerRecord<>("steps", partition, null, value)).get();
+            sentByKafka.add(value);
+        }
+        load.awaitAllReceived();
+    }
+
+    /** Makes requests that work at each level, and store more at level 2. Returns the leader epoch that a commit has stored. */
+    private Optional<Integer> useKafka(String name) throws Exception {
+        TopicPartition partition = new TopicPartition("steps", 0);
+        try (Admin admin = Admin.create(kafkaSettings())) {
+            admin.createTopics(List.of(new NewTopic(name, 1, (short) 3).configs(Map.of("segment.ms", "60000"))))
+                    .all()
+                    .get();
+            admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(1, Optional.of(1), "")))
+                    .all()
+                    .get();
+            return admin.listConsumerGroupOffsets(name)
+                    .partitionsToOffsetAndMetadata()
+                    .get()
+                    .get(partition)
+                    .leaderEpoch();
+        }
+    }
+
+    private Map<String, Object> kafkaSettings() {
+        return Map.of(
+                "bootstrap.servers",
+                cluster.nodes().stream().map(node -> node.host() + ":9092").collect(Collectors.joining(",")));
+    }
+
+    private void assertOnEachNode(String topic, List<String> values) {
+        List<Long> ends = client.topics().offsets(topic, Position.latest());
+        for (LocalNode node : cluster.nodes()) {
+            List<String> stored = new ArrayList<>();
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                LogChecker.read(client, node.address(), topic, partition, ends.get(partition))
+                        .forEach(record -> stored.add(new String(record.value(), UTF_8)));
+            }
+            assertThat(stored.stream().sorted().toList())
+                    .as("%s on node %d", topic, node.id())
+                    .isEqualTo(values.stream().sorted().toList());
+        }
+    }
+
+    private void assertRefusesTheReleasedVersion(Release release) throws IOException {
+        LocalNode node = cluster.node(3);
+        node.stop(PATIENCE);
+        cluster.setClassPath(release.classPath());
+        node.start();
+
+        RunningCluster.await("the released node to stop", PATIENCE, () -> !node.isRunning());
+        assertThat(node.logFile()).content(UTF_8).contains("install a newer version on node 3");
+    }
+}
