@@ -54,6 +54,10 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- The checks that only warn take half of the compiler's time. -Plint runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
+    <errorprone.errors>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.errors>
+    <!-- Failsafe has a property of its own. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- Tests run for minutes at most, in which the optimizing compiler takes more from the processors than it gives back. -->
     <test.jvmArgs>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false -XX:+EnableDynamicAgentLoading</test.jvmArgs>
     <!-- A thread that waits for a socket ignores interrupts, so a test that hangs must be left behind. -->
@@ -215,7 +219,7 @@
               <arg>-Xlint:cast,deprecation,divzero,empty,fallthrough,finally,overrides,rawtypes,unchecked,varargs</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:FutureReturnValueIgnored:OFF</arg>
+              <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.errors} -Xep:FutureReturnValueIgnored:OFF</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -367,6 +371,27 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:NullAway:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
+              </compilerArgs>
+            </configuration>
+          </execution></executions>
+        </plugin>
+      </plugins></pluginManagement></build>
+    </profile>
+    <!-- Error Prone for the test classes that .ci/run names, as alternatives of a regular expression. -->
+    <profile>
+      <id>lint-new</id>
+      <activation><property><name>env.LINTED_TESTS</name></property></activation>
+      <build><pluginManagement><plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+          <executions><execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:NullAway:OFF ${errorprone.errors} -XepExcludedPaths:(?!.*/(${env.LINTED_TESTS})[.]java$).*</arg>
               </compilerArgs>
             </configuration>
           </execution></executions>

@@ -7,7 +7,7 @@
   <name>Holdfast deploy</name>
   <description>A tar.gz for the platform of the build; with -Pplatforms, one for each platform, and Debian packages.</description>
 
-  <properties><platforms>this</platforms><skipTests>false</skipTests></properties>
+  <properties><platforms>this</platforms></properties>
 
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-cli</artifactId></dependency>
