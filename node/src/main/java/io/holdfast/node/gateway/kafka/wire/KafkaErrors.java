@@ -1,7 +1,9 @@
 package io.holdfast.node.gateway.kafka.wire;
 
 import com.google.common.base.Ascii;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.ErrorReason;
@@ -119,6 +121,10 @@ public final class KafkaErrors {
 
     /** For reads. Consumers repeat them after these codes, and give up after those for writes. */
     public static short ofRead(Throwable failure) {
+        if (FutureFailures.of(failure) instanceof Refusal refusal
+                && refusal.facts().containsKey(IntactReplicas.EVERYWHERE)) {
+            return CORRUPT_MESSAGE; // consumers tell the application, and repeat a storage error in silence
+        }
         short code = of(failure);
         return code == NOT_ENOUGH_REPLICAS || code == NOT_ENOUGH_REPLICAS_AFTER_APPEND ? NOT_LEADER_OR_FOLLOWER : code;
     }
