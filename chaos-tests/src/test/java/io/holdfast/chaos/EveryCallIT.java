@@ -26,6 +26,7 @@ import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.OpenProducerResponse;
@@ -39,8 +40,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -102,7 +103,8 @@ class EveryCallIT extends HealthyCluster {
         try (InputStream description = Files.newInputStream(Path.of("..", "proto", "api.binpb"))) {
             files = FileDescriptorSet.parseFrom(description);
         }
-        List<MethodDescriptor<?, ?>> calls = new ArrayList<>();
+        Set<MethodDescriptor<?, ?>> calls =
+                new LinkedHashSet<>(DeadLetterServiceGrpc.getServiceDescriptor().getMethods());
         for (FileDescriptorProto file : files.getFileList()) {
             for (ServiceDescriptorProto service : file.getServiceList()) {
                 ServiceDescriptor methods = (ServiceDescriptor)
@@ -112,7 +114,7 @@ class EveryCallIT extends HealthyCluster {
                 calls.addAll(methods.getMethods());
             }
         }
-        return calls;
+        return List.copyOf(calls);
     }
 
     @ParameterizedTest

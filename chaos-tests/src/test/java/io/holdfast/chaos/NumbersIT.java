@@ -24,6 +24,7 @@ import io.holdfast.testing.HoldfastExtension;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
@@ -56,6 +57,7 @@ class NumbersIT {
     private static final List<ServiceDescriptor> SERVICES = List.of(
             BackupServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
+            DeadLetterServiceGrpc.getServiceDescriptor(),
             QueueGroupServiceGrpc.getServiceDescriptor(),
             LogServiceGrpc.getServiceDescriptor(),
             QueueServiceGrpc.getServiceDescriptor(),

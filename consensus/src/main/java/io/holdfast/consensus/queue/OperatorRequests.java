@@ -7,7 +7,10 @@ import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.v1.ParkedDecision;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Carries out what operators request for the groups of a partition. The replica must lead. Any thread. */
@@ -77,6 +80,31 @@ public final class OperatorRequests {
      *     could expire before a member gets it
      */
     public CompletableFuture<RedriveState> redrive(long groupId, QueueRedrive deadLetter, boolean canCopy) {
+        RedriveState can = canRedrive(groupId, deadLetter, canCopy);
+        return can != RedriveState.REDRIVE_STATE_REDRIVEN
+                ? CompletableFuture.completedFuture(can)
+                : coordinator
+                        .change(table -> QueueCoordinator.operation(groupId)
+                                .setRedrive(deadLetter)
+                                .build())
+                        .thenApply(result ->
+                                result.getUnknownGroup() ? RedriveState.REDRIVE_STATE_UNKNOWN : result.getRedrive());
+    }
+
+    /** The results that {@link #redrive} would have for these dead letters, one after the other. Reads the log. */
+    public List<RedriveState> planRedrive(long groupId, List<QueueRedrive> deadLetters, boolean canCopy) {
+        Set<Long> reopened = new HashSet<>();
+        List<RedriveState> states = new ArrayList<>();
+        for (QueueRedrive deadLetter : deadLetters) {
+            RedriveState can = canRedrive(groupId, deadLetter, canCopy);
+            // A record that died again after a seek has two dead letters, and only the first makes it ready.
+            boolean isSecond = can == RedriveState.REDRIVE_STATE_REDRIVEN && !reopened.add(deadLetter.getOffset());
+            states.add(isSecond ? RedriveState.REDRIVE_STATE_UNKNOWN : can);
+        }
+        return states;
+    }
+
+    private RedriveState canRedrive(long groupId, QueueRedrive deadLetter, boolean canCopy) {
         RedriveState can = partition.ask(table -> {
             QueueState state = table.state(groupId);
             return state == null
@@ -84,17 +112,10 @@ public final class OperatorRequests {
                     : state.canRedrive(deadLetter.getOffset(), deadLetter.getNumber(), partition.startOffset());
         });
         if (can != RedriveState.REDRIVE_STATE_REDRIVEN) {
-            return CompletableFuture.completedFuture(can);
+            return can;
         }
         RecordCache.Found original = records.at(deadLetter.getOffset());
-        return original == null || (canCopy && TimeToLive.isSet(original))
-                ? CompletableFuture.completedFuture(RedriveState.REDRIVE_STATE_GONE)
-                : coordinator
-                        .change(table -> QueueCoordinator.operation(groupId)
-                                .setRedrive(deadLetter)
-                                .build())
-                        .thenApply(result ->
-                                result.getUnknownGroup() ? RedriveState.REDRIVE_STATE_UNKNOWN : result.getRedrive());
+        return original == null || (canCopy && TimeToLive.isSet(original)) ? RedriveState.REDRIVE_STATE_GONE : can;
     }
 
     /** Applies an operator's decision to parked records. Completes with whether each of them was parked. */

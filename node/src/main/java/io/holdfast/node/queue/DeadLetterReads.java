@@ -2,14 +2,10 @@ package io.holdfast.node.queue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.Reads;
 import io.holdfast.node.log.RecordConversion;
-import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.Forwarder;
+import io.holdfast.node.queue.letters.Letter;
+import io.holdfast.node.queue.letters.LetterTopics;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
@@ -17,117 +13,95 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.DeadLetter;
-import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.Header;
-import io.holdfast.v1.LogServiceGrpc;
-import io.holdfast.v1.ReadRequest;
-import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.DeadLetterRange;
 import io.holdfast.v1.Record;
-import io.holdfast.v1.Start;
-import io.holdfast.v1.StoredRecord;
-import io.holdfast.v1.TopicPartition;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Reads dead letters from the dead-letter topic, and converts them back to the original records. Any thread; does not block. */
 final class DeadLetterReads {
-    private static final int BYTES_AT_ONCE = 1 << 20;
+    private static final int LETTERS_AT_ONCE = 10_000;
+    private static final int PLAIN_BYTES_MAX = 1 << 20;
 
-    private final ClusterState state;
-    private final Reads reads;
-    private final Forwarder forwarder;
+    private final LetterTopics topics;
 
-    DeadLetterReads(ClusterState state, Reads reads, Forwarder forwarder) {
-        this.state = state;
-        this.reads = reads;
-        this.forwarder = forwarder;
+    DeadLetterReads(LetterTopics topics) {
+        this.topics = topics;
     }
 
     /** Identifies a dead letter: its original partition, and its number there. */
-    private record Place(int partition, long number) {}
-
-    private static final class Search {
-        final GroupId partition;
-        final String topic;
-        final Map<Place, DeadLetter> wanted = new HashMap<>();
-        final Map<DeadLetter, ByteString> found = new HashMap<>();
-
-        Search(GroupId partition, String topic, List<DeadLetter> letters) {
-            this.partition = partition;
-            this.topic = topic;
-            letters.forEach(letter -> wanted.put(new Place(letter.getPartition(), letter.getNumber()), letter));
+    private record Place(int partition, long number) {
+        static Place of(DeadLetter letter) {
+            return new Place(letter.getPartition(), letter.getNumber());
         }
     }
 
-    /** For each letter that was found with its content, a batch with the record. */
-    CompletableFuture<Map<DeadLetter, ByteString>> copies(
-            RequestContext context, GroupRow group, List<DeadLetter> letters) {
-        TopicRow topic = state.image().topic(GroupConfigs.deadLetterTopic(group.getTopic(), group.getName()));
-        if (topic == null) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
-        Search search = new Search(GroupId.ofPartition(topic.getTopicId(), 0), topic.getName(), letters);
-        Start earliest = Start.newBuilder().setEarliest(true).build();
-        if (!letters.stream().allMatch(DeadLetter::hasLetterOffset)) {
-            return read(context, search, earliest);
-        }
+    /**
+     * Makes a batch with the record for each letter that is found with its content.
+     *
+     * @param use gets about 1 MiB of the batches at a time, and the next ones after it has completed
+     */
+    CompletableFuture<Void> copies(
+            RequestContext context,
+            GroupRow group,
+            List<DeadLetter> letters,
+            Function<Map<DeadLetter, ByteString>, CompletableFuture<Void>> use) {
+        String name = GroupConfigs.deadLetterTopic(group.getTopic(), group.getName());
         long first =
                 letters.stream().mapToLong(DeadLetter::getLetterOffset).min().orElse(0);
-        return read(context, search, Start.newBuilder().setOffset(first).build())
-                .exceptionallyCompose(
-                        failure -> // some of the letters were purged
-                        Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
-                                        ? read(context, search, earliest)
-                                        : CompletableFuture.failedFuture(failure));
+        return topics.range(context, name)
+                .thenCompose(range -> new Search(context, name, range, letters, use)
+                        .from(
+                                first < range.getBeforeOffset()
+                                        ? Math.max(first, range.getFromOffset())
+                                        : range.getFromOffset()));
     }
 
-    private CompletableFuture<Map<DeadLetter, ByteString>> read(RequestContext context, Search search, Start from) {
-        ReadRequest request = ReadRequest.newBuilder()
-                .setPartition(TopicPartition.newBuilder().setTopic(search.topic))
-                .setStart(from)
-                .setBytesMax(BYTES_AT_ONCE)
-                .build();
-        CompletableFuture<ReadResponse> page = forwarder.run(
-                context,
-                search.partition,
-                () -> reads.read(search.partition, request, context.deadlineNanos()),
-                node -> LogServiceGrpc.newFutureStub(node).read(request));
-        return page.thenCompose(response -> {
-            response.getRecordsList().forEach(record -> look(search, record));
-            return search.wanted.isEmpty() || response.getNextOffset() >= response.getHighWatermark()
-                    ? CompletableFuture.completedFuture(search.found)
-                    : read(
-                            context,
-                            search,
-                            Start.newBuilder()
-                                    .setOffset(response.getNextOffset())
-                                    .build());
-        });
-    }
+    private final class Search {
+        private final RequestContext context;
+        private final String topic;
+        private final DeadLetterRange range;
+        private final Map<Place, DeadLetter> wanted = new HashMap<>();
+        private final Function<Map<DeadLetter, ByteString>, CompletableFuture<Void>> use;
 
-    private static void look(Search search, StoredRecord stored) {
-        Record record = stored.getRecord();
-        Map<String, String> facts = new HashMap<>();
-        for (Header header : record.getHeadersList()) {
-            if (header.getName().startsWith(HeaderNames.DEAD_LETTER_PREFIX)) {
-                facts.put(
-                        header.getName().substring(HeaderNames.DEAD_LETTER_PREFIX.length()),
-                        header.getValue().toStringUtf8());
+        Search(
+                RequestContext context,
+                String topic,
+                DeadLetterRange range,
+                List<DeadLetter> letters,
+                Function<Map<DeadLetter, ByteString>, CompletableFuture<Void>> use) {
+            this.context = context;
+            this.topic = topic;
+            this.range = range;
+            this.use = use;
+            letters.forEach(letter -> wanted.put(Place.of(letter), letter));
+        }
+
+        CompletableFuture<Void> from(long offset) {
+            return wanted.isEmpty() || offset >= range.getBeforeOffset()
+                    ? CompletableFuture.completedFuture(null)
+                    : topics.read(context, topic, range, offset, LETTERS_AT_ONCE)
+                            .thenCompose(slice -> {
+                                long next = slice.nextOffset(); // the next step must not keep the slice in memory
+                                return use.apply(found(slice.letters())).thenCompose(ok -> from(next));
+                            });
+        }
+
+        private Map<DeadLetter, ByteString> found(List<Letter> letters) {
+            Map<DeadLetter, ByteString> found = new LinkedHashMap<>();
+            for (Letter letter : letters) {
+                DeadLetter place = letter.place();
+                DeadLetter asked = place == null ? null : wanted.remove(Place.of(place));
+                if (asked != null && letter.hasContent()) {
+                    found.put(asked, batch(letter.stored().getRecord()));
+                }
             }
-        }
-        DeadLetter letter = null;
-        try {
-            letter = search.wanted.remove(new Place(
-                    Integer.parseInt(facts.getOrDefault("partition", "")),
-                    Long.parseLong(facts.getOrDefault("number", ""))));
-        } catch (NumberFormatException e) {
-            // another producer has written to the topic
-        }
-        if (letter != null && !facts.containsKey("content")) { // this header says why the record is missing
-            search.found.put(letter, batch(record));
+            return found;
         }
     }
 
@@ -140,7 +114,7 @@ final class DeadLetterReads {
                 .toList();
         // A large record may have been accepted only because it was compressed.
         RecordBatchBuilder builder = new RecordBatchBuilder(
-                record.getSerializedSize() > BYTES_AT_ONCE ? Compression.ZSTD : Compression.NONE);
+                record.getSerializedSize() > PLAIN_BYTES_MAX ? Compression.ZSTD : Compression.NONE);
         builder.add(new LogRecord(letter.timestampMs(), letter.key(), letter.value(), headers));
         return UnsafeByteOperations.unsafeWrap(builder.build());
     }

@@ -12,6 +12,7 @@ import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.PeekPartitionRequest;
 import io.holdfast.internal.v1.PeekPartitionResponse;
 import io.holdfast.internal.v1.PlanPartitionPurgeRequest;
+import io.holdfast.internal.v1.PlanPartitionRedriveRequest;
 import io.holdfast.internal.v1.PurgePartitionRequest;
 import io.holdfast.internal.v1.QueueRedrive;
 import io.holdfast.internal.v1.QueueSeek;
@@ -171,6 +172,21 @@ final class LocalQueues {
                             }
                             return GrpcFutures.all(all);
                         })));
+    }
+
+    CompletableFuture<List<RedriveState>> planRedrive(PlanPartitionRedriveRequest request) {
+        GroupRow group = group(request.getGroupId());
+        PartitionReplica replica = leader(group, request.getPartition());
+        return replica.barrier()
+                .thenApplyAsync(
+                        ok -> replica.queues()
+                                .coordinator()
+                                .operators()
+                                .planRedrive(
+                                        group.getGroupId(),
+                                        request.getDeadLettersList(),
+                                        Redrive.canCopy(state, group)),
+                        executor);
     }
 
     private CompletableFuture<RedriveState> appendCopy(

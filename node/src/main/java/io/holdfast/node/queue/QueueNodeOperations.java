@@ -17,6 +17,8 @@ import io.holdfast.internal.v1.PeekPartitionRequest;
 import io.holdfast.internal.v1.PeekPartitionResponse;
 import io.holdfast.internal.v1.PlanPartitionPurgeRequest;
 import io.holdfast.internal.v1.PlanPartitionPurgeResponse;
+import io.holdfast.internal.v1.PlanPartitionRedriveRequest;
+import io.holdfast.internal.v1.PlanPartitionRedriveResponse;
 import io.holdfast.internal.v1.PurgePartitionRequest;
 import io.holdfast.internal.v1.PurgePartitionResponse;
 import io.holdfast.internal.v1.QueueNodeServiceGrpc;
@@ -58,6 +60,7 @@ final class QueueNodeOperations {
                 .unary(QueueNodeServiceGrpc.getHoldBackKeysMethod(), (context, request) -> split.holdBack(request))
                 .unary(QueueNodeServiceGrpc.getSeekPartitionMethod(), this::seekPartition)
                 .unary(QueueNodeServiceGrpc.getRedrivePartitionMethod(), this::redrivePartition)
+                .unary(QueueNodeServiceGrpc.getPlanPartitionRedriveMethod(), this::planPartitionRedrive)
                 .unary(QueueNodeServiceGrpc.getPeekPartitionMethod(), this::peekPartition)
                 .unary(QueueNodeServiceGrpc.getPlanPartitionPurgeMethod(), this::planPartitionPurge)
                 .unary(QueueNodeServiceGrpc.getPurgePartitionMethod(), this::purgePartition)
@@ -120,6 +123,14 @@ final class QueueNodeOperations {
                         request.getCopiesMap())
                 .thenApply(results -> RedrivePartitionResponse.newBuilder()
                         .addAllResults(results)
+                        .build());
+    }
+
+    private CompletableFuture<PlanPartitionRedriveResponse> planPartitionRedrive(
+            RequestContext context, PlanPartitionRedriveRequest request) {
+        return queues.planRedrive(request)
+                .thenApply(states -> PlanPartitionRedriveResponse.newBuilder()
+                        .addAllStates(states)
                         .build());
     }
 

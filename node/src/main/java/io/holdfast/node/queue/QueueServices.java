@@ -4,6 +4,8 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.queue.letters.DeadLetterOperations;
+import io.holdfast.node.queue.letters.LetterTopics;
 import io.holdfast.node.request.NodeContext;
 
 /** Adds the services of queue groups. Ends expired leases, moves dead letters, and applies retention. */
@@ -20,14 +22,15 @@ public final class QueueServices implements AutoCloseable {
         SplitPartitions split = new SplitPartitions(node, log.appends(), gates);
         LocalQueues local = new LocalQueues(state, log.appends(), split, metrics, node.executor());
         LocalLeases leases = new LocalLeases(local, tokens, metrics, node.executor(), node.timer());
-        DeadLetterReads deadLetters = new DeadLetterReads(state, log.reads(), node.forwarder());
-        Redrive redrive = new Redrive(state, local, deadLetters, node.forwarder());
+        LetterTopics letters = new LetterTopics(node, log);
+        Redrive redrive = new Redrive(state, local, new DeadLetterReads(letters), node.forwarder());
         QueueRouter polls = new QueueRouter(state, leases, node.forwarder(), Timer.of(node.timer(), node.executor()));
         SettlementRouter settlements = new SettlementRouter(state, local, tokens, node.forwarder());
         node.api().addInternal(new QueueNodeOperations(local, leases, split, log.appends()).service());
         members = new QueueOperations(node, groups, polls, settlements);
         node.api().add(members.service());
         node.api().add(new QueueGroupOperations(node, groups, local, redrive).service());
+        node.api().add(new DeadLetterOperations(node.headers(), groups::get, letters, redrive).service());
         DeadLetterMover mover = new DeadLetterMover(state, node.metadata(), log.appends(), node.forwarder(), metrics);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
         retention = new Retention(state, consumers, node.executor(), node.timer());

@@ -14,6 +14,8 @@ import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.queue.letters.Letter;
+import io.holdfast.node.queue.letters.Redriver;
 import io.holdfast.node.request.ByPartition;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
@@ -23,7 +25,6 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.RedriveResult;
 import io.holdfast.v1.SeekQueueGroupRequest;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,17 +35,19 @@ import org.jspecify.annotations.Nullable;
  * Redrives dead letters: makes the records available to their group again, at the leader of their partition. If the original record no
  * longer exists, a copy is created from the dead letter and appended for this group only. Any thread; does not block.
  */
-final class Redrive {
+final class Redrive implements Redriver {
     private final ClusterState state;
     private final LocalQueues local;
     private final DeadLetterReads reads;
     private final Forwarder forwarder;
+    private final RedriveForecast forecast;
 
     Redrive(ClusterState state, LocalQueues local, DeadLetterReads reads, Forwarder forwarder) {
         this.state = state;
         this.local = local;
         this.reads = reads;
         this.forwarder = forwarder;
+        this.forecast = new RedriveForecast(state, local, forwarder);
     }
 
     /** False for a compacted topic, because an old record that is appended last would supersede later ones of its key. */
@@ -100,8 +103,22 @@ final class Redrive {
         };
     }
 
-    /** Completes with one result per dead letter, in order. Never fails. */
-    CompletableFuture<List<RedriveResult>> run(RequestContext context, GroupRow group, List<DeadLetter> letters) {
+    static QueueRedrive toInternal(DeadLetter letter) {
+        return QueueRedrive.newBuilder()
+                .setOffset(letter.getOffset())
+                .setNumber(letter.getNumber())
+                .build();
+    }
+
+    @Override
+    public CompletableFuture<List<RedriveResult>> plan(RequestContext context, GroupRow group, List<Letter> letters) {
+        return forecast.of(context, group, letters);
+    }
+
+    /** Never fails. */
+    @Override
+    public CompletableFuture<List<RedriveResult>> run(
+            RequestContext context, GroupRow group, List<DeadLetter> letters) {
         return ask(context, group, letters, Map.of()).thenCompose(results -> {
             List<DeadLetter> gone = new ArrayList<>();
             for (int i = 0; i < results.size(); i++) {
@@ -128,20 +145,21 @@ final class Redrive {
 
     private CompletableFuture<Map<DeadLetter, RedriveResult>> copy(
             RequestContext context, GroupRow group, List<DeadLetter> gone) {
-        return reads.copies(context, group, gone)
-                .thenCompose(copies -> {
-                    List<DeadLetter> found = List.copyOf(copies.keySet());
-                    return ask(context, group, found, copies).thenApply(results -> byLetter(found, results));
-                })
-                .exceptionally(failure -> byLetter(gone, Collections.nCopies(gone.size(), result(null, failure))));
-    }
-
-    private static Map<DeadLetter, RedriveResult> byLetter(List<DeadLetter> letters, List<RedriveResult> results) {
         Map<DeadLetter, RedriveResult> byLetter = new HashMap<>();
-        for (int i = 0; i < letters.size(); i++) {
-            byLetter.put(letters.get(i), results.get(i));
-        }
-        return byLetter;
+        return reads.copies(context, group, gone, copies -> {
+                    List<DeadLetter> found = List.copyOf(copies.keySet());
+                    return ask(context, group, found, copies).thenAccept(results -> {
+                        for (int i = 0; i < found.size(); i++) {
+                            byLetter.put(found.get(i), results.get(i));
+                        }
+                    });
+                })
+                .handle((ok, failure) -> {
+                    if (failure != null) {
+                        gone.forEach(letter -> byLetter.putIfAbsent(letter, result(null, failure)));
+                    }
+                    return byLetter;
+                });
     }
 
     private CompletableFuture<List<RedriveResult>> ask(
@@ -168,8 +186,7 @@ final class Redrive {
                 .setPartition(partition);
         for (int i = 0; i < letters.size(); i++) {
             DeadLetter letter = letters.get(i);
-            request.addDeadLetters(
-                    QueueRedrive.newBuilder().setOffset(letter.getOffset()).setNumber(letter.getNumber()));
+            request.addDeadLetters(toInternal(letter));
             ByteString copy = copies.get(letter);
             if (copy != null) {
                 request.putCopies(i, copy);

@@ -10,11 +10,13 @@ import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
 import io.grpc.MethodDescriptor;
 import io.holdfast.node.request.Need;
+import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.CreateQueueGroupRequest;
+import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.ExplainRecordRequest;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.LogServiceGrpc;
@@ -129,6 +131,25 @@ final class AccessTable {
                 QueueGroupServiceGrpc.getDecideParkedRecordsMethod(),
                 one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
 
+        put(
+                DeadLetterServiceGrpc.getListDeadLettersMethod(),
+                one -> List.of(letters(ACTION_CONSUME, one.getTopic(), one.getName())));
+        put(
+                DeadLetterServiceGrpc.getCountDeadLettersMethod(),
+                one -> List.of(letters(ACTION_CONSUME, one.getTopic(), one.getName())));
+        put(
+                DeadLetterServiceGrpc.getPlanDeadLetterRedriveMethod(),
+                one -> redriving(ACTION_DESCRIBE, one.getTopic(), one.getName()));
+        put(
+                DeadLetterServiceGrpc.getRedrivePlannedDeadLettersMethod(),
+                one -> redriving(ACTION_ALTER, one.getTopic(), one.getName()));
+        put(
+                DeadLetterServiceGrpc.getPlanDeadLetterPurgeMethod(),
+                one -> List.of(letters(ACTION_DESCRIBE, one.getTopic(), one.getName())));
+        put(
+                DeadLetterServiceGrpc.getPurgeDeadLettersMethod(),
+                one -> List.of(letters(ACTION_DELETE, one.getTopic(), one.getName())));
+
         // GroupAccess adds the topics of commits, and those that depend on the state of a group.
         put(ConsumerGroupServiceGrpc.getCreateConsumerGroupMethod(), group(ACTION_CREATE, one -> one.getName()));
         put(ConsumerGroupServiceGrpc.getHeartbeatMethod(), AccessTable::heartbeat);
@@ -193,6 +214,16 @@ final class AccessTable {
     /** A topic can delete records that all its groups have settled, so only those who may read them move a group. */
     private static List<Need> moving(Action action, String topic, String group) {
         return List.of(Need.group(action, group), Need.topic(ACTION_CONSUME, topic));
+    }
+
+    /** Dead letters are records of a topic of their own, whose permissions apply. */
+    private static Need letters(Action action, String topic, String group) {
+        return Need.topic(action, DeadLetterTopics.name(topic, group));
+    }
+
+    /** The counts for a filter tell what the reasons are, so the caller must be permitted to read them. */
+    private static List<Need> redriving(Action action, String topic, String group) {
+        return List.of(Need.group(action, group), letters(ACTION_CONSUME, topic, group));
     }
 
     /** A new start moves a group in the partitions in which it has not begun. */

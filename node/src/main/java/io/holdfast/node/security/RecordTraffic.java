@@ -2,6 +2,8 @@ package io.holdfast.node.security;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.holdfast.v1.DeadLetterServiceGrpc;
+import io.holdfast.v1.ListDeadLettersResponse;
 import io.holdfast.v1.ListScheduledResponse;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PeekQueueGroupResponse;
@@ -26,6 +28,7 @@ final class RecordTraffic {
             QueueServiceGrpc.getPollMethod(),
             QueueServiceGrpc.getReceiveMethod(),
             QueueGroupServiceGrpc.getPeekQueueGroupMethod(),
+            DeadLetterServiceGrpc.getListDeadLettersMethod(),
             ScheduleServiceGrpc.getListScheduledMethod());
 
     private RecordTraffic() {}
@@ -65,6 +68,8 @@ final class RecordTraffic {
         if (response instanceof ReceiveResponse stream) {
             return hasRecords(stream.getPoll());
         }
-        return response instanceof PeekQueueGroupResponse || response instanceof ListScheduledResponse;
+        return response instanceof PeekQueueGroupResponse
+                || response instanceof ListDeadLettersResponse
+                || response instanceof ListScheduledResponse;
     }
 }

@@ -7,11 +7,15 @@ import io.grpc.health.v1.HealthGrpc;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.HeartbeatRequest;
+import io.holdfast.v1.ListDeadLettersRequest;
 import io.holdfast.v1.ListQueueGroupsRequest;
 import io.holdfast.v1.PollRequest;
+import io.holdfast.v1.PurgeDeadLettersRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.RedrivePlannedDeadLettersRequest;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekTarget;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,30 @@ class AccessTableTest {
                         Need.group(Action.ACTION_CONSUME, "audit"),
                         Need.topic(Action.ACTION_CONSUME, "orders"),
                         Need.topic(Action.ACTION_CONSUME, "log.*"));
+    }
+
+    @Test
+    void shouldAskForTheDeadLetterTopicOfTheGroup() {
+        String letters = "shop.eu.mail.dlq1";
+        assertThat(table.rule(DeadLetterServiceGrpc.getListDeadLettersMethod())
+                        .needs(ListDeadLettersRequest.newBuilder()
+                                .setTopic("shop")
+                                .setName("eu.mail")
+                                .build()))
+                .containsExactly(Need.topic(Action.ACTION_CONSUME, letters));
+        assertThat(table.rule(DeadLetterServiceGrpc.getRedrivePlannedDeadLettersMethod())
+                        .needs(RedrivePlannedDeadLettersRequest.newBuilder()
+                                .setTopic("shop")
+                                .setName("eu.mail")
+                                .build()))
+                .containsExactly(
+                        Need.group(Action.ACTION_ALTER, "eu.mail"), Need.topic(Action.ACTION_CONSUME, letters));
+        assertThat(table.rule(DeadLetterServiceGrpc.getPurgeDeadLettersMethod())
+                        .needs(PurgeDeadLettersRequest.newBuilder()
+                                .setTopic("shop")
+                                .setName("eu.mail")
+                                .build()))
+                .containsExactly(Need.topic(Action.ACTION_DELETE, letters));
     }
 
     /** Otherwise the answer would say whether a hidden topic exists, and a new group could let a topic delete records that nobody has read. */

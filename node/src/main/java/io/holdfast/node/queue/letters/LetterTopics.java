@@ -1,0 +1,156 @@
+package io.holdfast.node.queue.letters;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.consumer.GroupLag;
+import io.holdfast.node.log.LogServices;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.DeadLetterRange;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.ReadRequest;
+import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.TopicPartition;
+import io.holdfast.v1.TopicServiceGrpc;
+import io.holdfast.v1.TrimTopicRequest;
+import io.holdfast.v1.TrimTopicResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Finds, reads and trims dead-letter topics, at their leaders. Any thread; does not block. */
+public final class LetterTopics {
+    private static final int BYTES_AT_ONCE = 1 << 20;
+    private static final Start EARLIEST = Start.newBuilder().setEarliest(true).build();
+    private static final Start LATEST = Start.newBuilder().setLatest(true).build();
+
+    private final NodeContext node;
+    private final ClusterState state;
+    private final LogServices log;
+    private final GroupLag lag;
+
+    public LetterTopics(NodeContext node, LogServices log) {
+        this.node = node;
+        this.state = node.state();
+        this.log = log;
+        this.lag = new GroupLag(state, node.forwarder());
+    }
+
+    /** @param nextOffset where the next read begins; the end of the range after the last one */
+    public record Slice(List<Letter> letters, long nextOffset) {}
+
+    /** The dead letters that a topic has now. The range has no topic id if there is no such dead-letter topic. */
+    public CompletableFuture<DeadLetterRange> range(RequestContext context, String name) {
+        CompletableFuture<Void> known = find(name) != null
+                ? CompletableFuture.completedFuture(null)
+                : node.metadata().current(context.left()).thenAccept(state::publish); // it may be new
+        return known.thenCompose(ok -> {
+            TopicRow topic = find(name);
+            return topic == null
+                    ? CompletableFuture.completedFuture(DeadLetterRange.getDefaultInstance())
+                    : lag.measure(context, partition(name, topic.getTopicId()), LATEST, true)
+                            .thenApply(facts -> DeadLetterRange.newBuilder()
+                                    .setTopicId(topic.getTopicId())
+                                    .setFromOffset(facts.getLogStartOffset())
+                                    .setBeforeOffset(facts.getEnd())
+                                    .build());
+        });
+    }
+
+    /** A topic that a user has created has no dead letters, whatever its name. */
+    private @Nullable TopicRow find(String name) {
+        TopicRow topic = state.image().topic(name);
+        return topic == null || topic.getDeadLettersOf() == 0 ? null : topic;
+    }
+
+    /** Reads about 1 MiB of a range from an offset on. Skips letters that were deleted. Completes on the executor if it has read. */
+    public CompletableFuture<Slice> read(
+            RequestContext context, String name, DeadLetterRange range, long offset, int lettersMax) {
+        long end = range.getBeforeOffset();
+        if (offset >= end) {
+            return CompletableFuture.completedFuture(new Slice(List.of(), end));
+        }
+        GroupId group = group(name, range);
+        ReadRequest request = ReadRequest.newBuilder()
+                .setPartition(partition(name, range.getTopicId()))
+                .setStart(Start.newBuilder().setOffset(offset))
+                .setRecordsMax(lettersMax)
+                .setBytesMax(BYTES_AT_ONCE)
+                .build();
+        return read(context, group, request)
+                .exceptionallyCompose(
+                        failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
+                                ? read(
+                                        context,
+                                        group,
+                                        request.toBuilder().setStart(EARLIEST).build())
+                                : CompletableFuture.failedFuture(failure))
+                .thenApplyAsync(response -> slice(response, offset, end), node.executor());
+    }
+
+    private CompletableFuture<ReadResponse> read(RequestContext context, GroupId group, ReadRequest request) {
+        return node.forwarder()
+                .run(
+                        context,
+                        group,
+                        () -> log.reads().read(group, request, context.deadlineNanos()),
+                        leader -> LogServiceGrpc.newFutureStub(leader).read(request));
+    }
+
+    private static Slice slice(ReadResponse response, long offset, long end) {
+        if (end > response.getHighWatermark()) {
+            throw foreignRange();
+        }
+        return new Slice(
+                response.getRecordsList().stream()
+                        .filter(record -> record.getOffset() < end)
+                        .map(Letter::new)
+                        .toList(),
+                Math.min(end, Math.max(offset + 1, response.getNextOffset())));
+    }
+
+    /** Deletes the letters before the end of a range. */
+    CompletableFuture<Void> trim(RequestContext context, String name, DeadLetterRange range) {
+        if (range.getBeforeOffset() == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        GroupId group = group(name, range);
+        TrimTopicRequest request = TrimTopicRequest.newBuilder()
+                .setPartition(partition(name, range.getTopicId()))
+                .setBeforeOffset(range.getBeforeOffset())
+                .build();
+        return node.forwarder()
+                .run(
+                        context,
+                        group,
+                        () -> log.appends().trim(group, range.getBeforeOffset()),
+                        leader -> GrpcFutures.map(
+                                TopicServiceGrpc.newFutureStub(leader).trimTopic(request),
+                                TrimTopicResponse::getLogStartOffset))
+                .thenAccept(start -> {});
+    }
+
+    /** Permissions are checked by name, so the id in a range must belong to that name. */
+    private GroupId group(String name, DeadLetterRange range) {
+        TopicRow topic = state.topic(name);
+        if (topic.getTopicId() != range.getTopicId() || topic.getDeadLettersOf() == 0) {
+            throw foreignRange();
+        }
+        return GroupId.ofPartition(topic.getTopicId(), 0);
+    }
+
+    private static Refusal foreignRange() {
+        return Refusal.invalid(
+                "begin again: the plan or page belongs to another group, or to a dead-letter topic that was deleted");
+    }
+
+    private static TopicPartition partition(String name, long topicId) {
+        return TopicPartition.newBuilder().setTopic(name).setTopicId(topicId).build();
+    }
+}
