@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.client.DeadLetterFilter;
 import io.holdfast.client.DeadLetters;
 import io.holdfast.client.DeadLetters.Letter;
 import io.holdfast.client.ErrorReason;
@@ -18,16 +19,23 @@ import io.holdfast.client.RedriveResult;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.Settlement;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.DeadLetter;
+import io.holdfast.v1.DeadLetterServiceGrpc;
+import io.holdfast.v1.DeadLetterServiceGrpc.DeadLetterServiceBlockingStub;
 import io.holdfast.v1.Delivery;
+import io.holdfast.v1.PlanDeadLetterRedriveRequest;
+import io.holdfast.v1.PlanDeadLetterRedriveResponse;
 import io.holdfast.v1.PollRequest;
+import io.holdfast.v1.PurgeDeadLettersRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReceiveRequest;
 import io.holdfast.v1.ReceiveResponse;
 import io.holdfast.v1.RedriveDeadLettersRequest;
+import io.holdfast.v1.RedrivePlannedDeadLettersRequest;
 import io.holdfast.v1.SettleRequest;
 import java.time.Duration;
 import java.util.HashSet;
@@ -170,6 +178,73 @@ class DeadLettersIT extends HealthyCluster {
         settleNext("trimmed", "g", "v1", Settlement.Outcome.ACCEPT);
         assertNothingLeft("trimmed", "g");
         assertNothingLeft("trimmed", "other");
+    }
+
+    /** Together, the copies are larger than a request between nodes can be. Two of the nodes must forward. */
+    @Test
+    void shouldBeRedrivenAndPurgedThroughEachNode() {
+        int each = 12;
+        client.topics().create("large", 1, 3);
+        publish(IntStream.range(0, 3 * each)
+                .mapToObj(i -> ProducerRecord.of("large", null, new byte[500_000]))
+                .toArray(ProducerRecord[]::new));
+        QueueLeases queue = client.queueLeases("large", "g", "m");
+        for (int i = 0; i < 3 * each; i++) {
+            queue.settle(queue.poll(1, PATIENCE, null).get(0), Settlement.Outcome.REJECT, null, "no");
+        }
+        TestCluster.await(
+                "the dead letters",
+                PATIENCE,
+                () -> client.queueGroups()
+                                .describe("large", "g")
+                                .partitions()
+                                .get(0)
+                                .deadPending()
+                        == 0);
+        client.topics().trim(new TopicPartition("large", 0, 0), 3 * each);
+
+        for (int node = 1; node <= 3; node++) {
+            DeadLetterServiceBlockingStub letters = DeadLetterServiceGrpc.newBlockingStub(cluster.channel(node));
+            PlanDeadLetterRedriveResponse planned =
+                    letters.planDeadLetterRedrive(PlanDeadLetterRedriveRequest.newBuilder()
+                            .setTopic("large")
+                            .setName("g")
+                            .setLettersMax(1)
+                            .build());
+            assertThat(planned.getCounts().getRedriven()).isEqualTo(1);
+            assertThat(letters.redrivePlannedDeadLetters(RedrivePlannedDeadLettersRequest.newBuilder()
+                                    .setTopic("large")
+                                    .setName("g")
+                                    .setPlan(planned.getPlan())
+                                    .build())
+                            .getCounts())
+                    .isEqualTo(planned.getCounts());
+            RedriveDeadLettersRequest.Builder others =
+                    RedriveDeadLettersRequest.newBuilder().setTopic("large").setName("g");
+            client.deadLetters("large", "g").stream(DeadLetterFilter.ALL)
+                    .skip(1)
+                    .limit(each - 1)
+                    .forEach(letter -> others.addDeadLetters(DeadLetter.newBuilder()
+                            .setOffset(Long.parseLong(letter.header("offset")))
+                            .setNumber(Long.parseLong(letter.header("number")))));
+            assertThat(QueueGroupServiceGrpc.newBlockingStub(cluster.channel(node))
+                            .redriveDeadLetters(others.build())
+                            .getResultsList())
+                    .hasSize(each - 1)
+                    .noneMatch(result -> result.hasError());
+            letters.purgeDeadLetters(PurgeDeadLettersRequest.newBuilder()
+                    .setTopic("large")
+                    .setName("g")
+                    .setPlan(planned.getPlan().getRange().toBuilder().setBeforeOffset((long) node * each))
+                    .build());
+        }
+        assertThat(client.deadLetters("large", "g").count()).isZero();
+        assertThat(client.queueGroups()
+                        .describe("large", "g")
+                        .partitions()
+                        .get(0)
+                        .ready())
+                .isEqualTo(3 * each);
     }
 
     @Test

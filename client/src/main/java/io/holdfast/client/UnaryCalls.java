@@ -6,7 +6,9 @@ import io.grpc.stub.AbstractBlockingStub;
 import io.grpc.stub.AbstractStub;
 import io.holdfast.client.grpc.GrpcErrors;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -92,6 +94,7 @@ final class UnaryCalls {
         String better = first;
         boolean maybeDone = false;
         HoldfastException refusal = null;
+        Set<String> older = new HashSet<>();
         while (true) {
             List<String> addresses = connections.known();
             String address = better != null ? better : preferredOf(addresses);
@@ -101,6 +104,17 @@ final class UnaryCalls {
                 HoldfastException end = OpenParts.closed();
                 throw maybeDone ? end.afterUnknown() : end;
             } catch (StatusRuntimeException e) {
+                if (e.getStatus().getCode() == io.grpc.Status.Code.UNIMPLEMENTED) {
+                    older.add(address); // during an upgrade, another node may have the call
+                    better = addresses.stream()
+                            .filter(other -> !older.contains(other))
+                            .findFirst()
+                            .orElse(null);
+                    if (better == null || System.nanoTime() > deadline) {
+                        throw maybeDone ? tooOld(address, e).afterUnknown() : tooOld(address, e);
+                    }
+                    continue;
+                }
                 HoldfastException failure = GrpcErrors.of(e);
                 boolean certain = failure.outcome() == WriteOutcome.NOT_APPLIED;
                 boolean again = failure.isRetryable() && (repeatable || certain);
@@ -120,6 +134,13 @@ final class UnaryCalls {
                 pause();
             }
         }
+    }
+
+    private static HoldfastException tooOld(String address, StatusRuntimeException failure) {
+        return HoldfastException.notApplied(
+                ErrorReason.INVALID_REQUEST,
+                "upgrade the nodes, or use a client of their version: the node at " + address
+                        + " does not have this call (" + failure.getStatus().getDescription() + ")");
     }
 
     private static HoldfastException noneAnswers(List<String> addresses) {
