@@ -1,66 +1,84 @@
 import { command, holdfast } from './command.js';
-import { READ_MAX } from './dead-letters.js';
 import { ask } from './dialog.js';
 import { count, counted, time } from './format.js';
 import { html, nothing } from './html.js';
-import { brief } from './record.js';
 import { table } from './table.js';
 
-const escaped = (text) => text.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
+const ROWS_SHOWN = 50;
 
 /**
  * Why records of a group are dead, and what can be done.
  * @param {import('./dead-letters.js').DeadLetters} dead
  */
 export function deadLetters(dead, mayAlter, done) {
-  const reasons = dead.byReason();
-  if (reasons.length === 0) {
+  if (!dead.counts?.reasons.length) {
     return nothing;
   }
+  const { reasons, otherLetters, range, nextOffset, complete } = dead.counts;
+  const others = reasons.slice(ROWS_SHOWN).reduce((sum, one) => sum + Number(one.letters), Number(otherLetters));
   const columns = [
     { head: 'Reason', cell: (one) => one.reason || html`<span class="muted">none given</span>` },
-    { head: 'Records', number: true, cell: (one) => count(one.letters.length) },
-    { head: 'Last', cell: (one) => time(one.letters.at(-1).appendTime) },
-    { head: 'For example', cell: (one) => html`<span class="sample">${brief(one.example, 'value')}</span>` },
-    { head: '', cell: (one) => (mayAlter ? html`<button class="plain" @click=${() => redrive(dead, one.letters, one.reason, done)}>Deliver again</button>` : nothing) },
+    { head: 'Records', number: true, cell: (one) => count(one.letters) },
+    { head: 'Last', cell: (one) => time(one.last) },
+    { head: 'For example', cell: (one) => html`<span class="sample">${one.example || '–'}</span>` },
+    { head: '', cell: (one) => (mayAlter ? html`<button class="plain" @click=${() => redrive(dead, one, done)}>Deliver again</button>` : nothing) },
   ];
   return html`
-    <div class="title"><h2>Dead letters</h2>${mayAlter ? html`
-      <button @click=${() => redrive(dead, dead.letters, undefined, done)}>Deliver all again</button>
-      <button class="danger" @click=${() => purge(dead, done)}>Delete all</button>` : nothing}</div>
+    <div class="title"><h2>Dead letters</h2>
+      ${mayAlter ? html`<button @click=${() => redrive(dead, undefined, done)}>Deliver all again</button>` : nothing}
+      ${dead.mayPurge ? html`<button class="danger" @click=${() => purge(dead, done)}>Delete all</button>` : nothing}</div>
     <p class="lead">The group has given up on these records. They are in the topic <a href="#/topics/${dead.name}/records">${dead.name}</a>,
-      also after they were delivered again.</p>
-    ${dead.letters.length >= READ_MAX ? html`<p class="notice warn">Only the first ${count(dead.letters.length)} are shown. For all of them, run:</p>
-      ${command(holdfast(['dlq', 'redrive', dead.topic, dead.group]))}` : nothing}
-    ${table('Dead letters by reason', columns, reasons, (one) => one.reason)}`;
+      also after they were delivered again. Reasons that differ only in numbers are one row.</p>
+    ${complete ? nothing : html`<p class="muted" role="status">Counted ${count(nextOffset - range.fromOffset)} of
+      ${count(range.beforeOffset - range.fromOffset)} so far…</p>`}
+    ${table('Dead letters by reason', columns, reasons.slice(0, ROWS_SHOWN), (one) => one.pattern)}
+    ${others === 0 ? nothing : html`<p class="muted">Not shown: ${counted(others, 'dead letter')} with further reasons. To see more, run:</p>
+      ${command(holdfast(['dlq', 'list', dead.topic, dead.group]))}`}`;
 }
 
-function redrive(dead, letters, reason, done) {
+/** @param {{pattern: string, reason: string}} [row] absent for all reasons */
+function redrive(dead, row, done) {
+  let plan;
+  let counts;
+  // One word with an equals sign, because a reason can be empty, or begin with - or @.
+  const reason = row ? [`--reason=${row.pattern}`] : [];
   ask({
-    title: reason === undefined ? 'Deliver all dead letters again' : 'Deliver dead letters again',
-    command: () => holdfast(['dlq', 'redrive', dead.topic, dead.group], { filter: reason === undefined ? undefined : `^${escaped(reason)}$` }),
-    plan: async () => html`<strong>${counted(letters.length, 'record')}</strong>${reason ? html` with the reason “${reason}”` : nothing}
-      will be delivered again, only to ${dead.group}. Those that were delivered again before are left out.`,
+    title: row ? 'Deliver dead letters again' : 'Deliver all dead letters again',
+    command: () => holdfast(['dlq', 'redrive', dead.topic, dead.group, ...reason]),
+    plan: async () => {
+      ({ plan, counts } = await dead.planRedrive(row?.pattern));
+      return html`<strong>${counted(counts.redriven, 'record')}</strong>${row?.reason ? html` with the reason “${row.reason}”` : nothing}
+        will be delivered again, only to ${dead.group}.${leftOut(counts)}`;
+    },
     action: 'Deliver again',
     run: async () => {
-      const result = await dead.redrive(letters);
+      const result = await dead.redrive(plan);
       done();
-      return html`<strong>${counted(result.redriven, 'record')}</strong> will be delivered again.
-        ${result.before > 0 ? `${count(result.before)} were delivered again before. ` : nothing}
-        ${result.lost > 0 ? `${count(result.lost)} do not exist any more.` : nothing}`;
+      return html`<strong>${counted(result.redriven, 'record')}</strong> will be delivered again.${leftOut(result)}`;
     },
   });
 }
 
+function leftOut({ redrivenBefore, gone, unknown }) {
+  const parts = [[redrivenBefore, 'delivered again before'], [gone, 'whose record is deleted'], [unknown, 'unknown to the group']]
+    .filter(([letters]) => letters > 0).map(([letters, why]) => `${count(letters)} ${why}`);
+  return parts.length === 0 ? nothing : ` Left out: ${parts.join(', ')}.`;
+}
+
 function purge(dead, done) {
+  let plan;
+  let letters;
   ask({
     title: 'Delete dead letters',
     command: () => holdfast(['dlq', 'purge', dead.topic, dead.group]),
-    plan: async () => html`This deletes <strong>${counted(dead.letters.length, 'dead letter')}</strong>. It cannot be undone.`,
+    plan: async () => {
+      ({ plan, letters } = await dead.planPurge());
+      return html`This deletes <strong>${counted(Number(letters), 'dead letter')}</strong>. It cannot be undone.`;
+    },
     action: 'Delete for good',
     isDangerous: true,
     run: async () => {
-      await dead.purge();
+      await dead.purge(plan);
       done();
     },
   });

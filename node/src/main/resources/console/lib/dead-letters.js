@@ -1,109 +1,105 @@
-import { ApiError, get, path, post } from './api.js';
+import { allowed } from './access.js';
+import { call, checkItems, get, path, post } from './api.js';
 
-const PAGE = 1000;
-const REDRIVE_BATCH = 500;
-/** Most dead letters that a page reads to group them by reason. */
-export const READ_MAX = 10_000;
+const OUTCOMES = ['redriven', 'redrivenBefore', 'gone', 'unknown'];
 
-/**
- * What a page keeps of a dead letter: not its contents, because there may be thousands.
- * @param {object} stored record of the dead-letter topic
- */
-function letter({ offset, appendTime, record: { headers } }) {
-  const header = (name) => headers.find((one) => one.name === `holdfast-dlq-${name}`)?.value ?? '';
-  return {
-    offset,
-    appendTime,
-    reason: header('reason'),
-    place: { partition: Number(header('partition')), offset: header('offset'), number: header('number'), letterOffset: offset },
-  };
-}
-
-/** The dead letters of a queue group, which are records of a topic of their own. */
+/** The dead letters of a queue group. The node counts, chooses and changes them, a page in each call. */
 export class DeadLetters {
-  /** Oldest first. */
-  letters = [];
-  /** The last record for each reason. */
-  #examples = new Map();
-  /** Where the topic ends. */
-  end = '0';
-  #next;
+  /** The node's last answer: the reasons so far, and how far it has counted. */
+  counts;
+  /** Of the dead-letter topic. */
+  name = '';
+  mayPurge = false;
+  #where;
+  /** The count in progress, and why the last one has failed. */
+  #counting;
+  #failure;
 
   constructor(topic, group) {
     this.topic = topic;
     this.group = group;
-    this.name = `${topic}.${group}.dlq`;
+    this.#where = path`/v1/topics/${topic}/queueGroups/${group}/deadLetters`;
   }
 
-  /** Reads what is new, up to a limit. */
+  /** Counts what is new. Returns after the first page; further ones follow in the background. */
   async load(signal) {
-    const where = path`/v1/topics/${this.name}/partitions/0/records`;
-    try {
-      let page;
-      do {
-        const start = this.#next === undefined ? { 'start.earliest': true } : { 'start.offset': this.#next };
-        page = await get(where, { ...start, recordsMax: PAGE }, signal);
-        this.letters = this.letters.filter((letter) => BigInt(letter.offset) >= BigInt(page.logStartOffset));
-        for (const stored of page.records) {
-          const added = letter(stored);
-          this.letters.push(added);
-          this.#examples.set(added.reason, stored.record);
-        }
-        this.#next = page.nextOffset;
-        this.end = page.highWatermark;
-      } while (page.records.length > 0 && this.letters.length < READ_MAX);
-    } catch (failure) {
-      if (failure.reason === 'OFFSET_OUT_OF_RANGE') { // deleted meanwhile
+    const failure = this.#failure;
+    this.#failure = undefined;
+    if (failure) {
+      throw failure;
+    }
+    if (this.#counting) {
+      return;
+    }
+    const counting = {};
+    const page = async () => {
+      const answer = await call('POST', `${this.#where}:count`, { body: { counts: this.counts }, signal });
+      if (this.name === '') {
+        this.mayPurge = (await allowed({ purge: ['DELETE', 'TOPIC', answer.deadLetterTopic] })).purge;
+        this.name = answer.deadLetterTopic;
+      }
+      if (this.#counting === counting) {
+        this.counts = answer.counts;
+      }
+    };
+    const rest = async () => {
+      while (this.#counting === counting && !this.counts.complete) {
+        await page();
+      }
+    };
+    this.#counting = counting;
+    const first = page();
+    first.then(rest).then(() => {
+      if (this.#counting === counting) {
+        this.#counting = undefined;
+      }
+    }, (problem) => {
+      if (this.#counting === counting) {
         this.clear();
-      } else if (failure.reason !== 'TOPIC_NOT_FOUND') { // the first dead letter is on its way there
-        throw failure;
+        this.#failure = problem;
       }
-    }
+    });
+    await first;
   }
 
-  /** Forgets what was loaded. */
+  /** Forgets the counts, and ends a count in progress. */
   clear() {
-    this.letters = [];
-    this.#examples.clear();
-    this.#next = undefined;
+    this.counts = undefined;
+    this.#counting = undefined;
   }
 
-  /** @returns {{reason: string, letters: object[], example: object}[]} most frequent first */
-  byReason() {
-    const reasons = new Map();
-    for (const one of this.letters) {
-      const known = reasons.get(one.reason);
-      known ? known.push(one) : reasons.set(one.reason, [one]);
-    }
-    return [...reasons].map(([reason, letters]) => ({ reason, letters, example: this.#examples.get(reason) }))
-      .sort((a, b) => b.letters.length - a.letters.length);
+  /** @param {string} [reason] the pattern of a row; absent for all @returns {Promise<{plan: object, counts: Object<string, number>}>} */
+  async planRedrive(reason) {
+    const { last, counts } = await this.#pages('planRedrive', { filter: { reason } });
+    return { plan: last.plan, counts };
   }
 
-  /** Gives dead letters back to their group. @returns {Promise<{redriven: number, before: number, lost: number}>} */
-  async redrive(letters) {
-    const result = { redriven: 0, before: 0, lost: 0 };
-    for (let i = 0; i < letters.length; i += REDRIVE_BATCH) {
-      const { results } = await post(path`/v1/topics/${this.topic}/queueGroups/${this.group}:redrive`, {
-        deadLetters: letters.slice(i, i + REDRIVE_BATCH).map((one) => one.place),
-      });
-      for (const { error } of results) {
-        if (!error) {
-          result.redriven++;
-        } else if (error.reason === 'DEAD_LETTER_REDRIVEN') {
-          result.before++;
-        } else if (['RECORD_NOT_FOUND', 'DEAD_LETTER_NOT_FOUND'].includes(error.reason)) {
-          result.lost++;
-        } else {
-          throw new ApiError(200, error.message, error.reason);
-        }
+  /** Gives the dead letters of a plan back to their group. @returns {Promise<Object<string, number>>} */
+  async redrive(plan) {
+    return (await this.#pages('redrive', { plan })).counts;
+  }
+
+  async #pages(verb, request) {
+    const counts = Object.fromEntries(OUTCOMES.map((outcome) => [outcome, 0]));
+    let last;
+    do {
+      last = await post(`${this.#where}:${verb}`, { ...request, pageToken: last?.nextPageToken });
+      checkItems([last]);
+      for (const outcome of OUTCOMES) {
+        counts[outcome] += Number(last.counts[outcome]);
       }
-    }
-    return result;
+    } while (last.nextPageToken);
+    return { last, counts };
   }
 
-  /** Deletes all that were loaded, and no later ones. */
-  async purge() {
-    await post(path`/v1/topics/${this.name}/partitions/0:trim`, { beforeOffset: this.end });
+  /** @returns {Promise<{plan: object, letters: string}>} */
+  planPurge() {
+    return get(`${this.#where}:planPurge`);
+  }
+
+  /** Deletes the dead letters of a plan, and no later ones. */
+  async purge(plan) {
+    await post(`${this.#where}:purge`, { plan });
     this.clear();
   }
 }
