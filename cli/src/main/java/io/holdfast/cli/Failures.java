@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.text.Printable;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.cli.log.PrintableTrace;
 import io.holdfast.client.HoldfastException;
@@ -44,7 +45,7 @@ final class Failures {
                         .append('?');
             }
         }
-        return line.append(" (").append(name).append(" --help)").toString();
+        return Printable.of(line + " (" + name + " --help)");
     }
 
     /** Reports the exception of a command. Prints the stack trace of an unexpected one. */
