@@ -1,10 +1,10 @@
 package io.holdfast.cli;
 
-import io.holdfast.text.Printable;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.cli.log.PrintableTrace;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.text.Printable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,22 +1,32 @@
 package io.holdfast.cli;
 
-import io.holdfast.cli.InputLines.Line;
+import io.holdfast.cli.input.CsvInput;
+import io.holdfast.cli.input.CsvOptions;
+import io.holdfast.cli.input.Destination;
+import io.holdfast.cli.input.JsonInput;
+import io.holdfast.cli.input.LineFailures;
+import io.holdfast.cli.input.LineForm;
+import io.holdfast.cli.input.RawInput;
+import io.holdfast.cli.input.RecordInput;
+import io.holdfast.cli.input.RecordInput.Entry;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.WriteOutcome;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.RecordHeader;
+import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,10 +49,16 @@ import picocli.CommandLine.Spec;
         })
 final class ProduceCommand implements Callable<Integer> {
     /** The most that a record can have, whatever the settings of the cluster. */
-    static final int LINE_BYTES_MAX = 32 << 20;
+    private static final int RECORD_BYTES_MAX = 32 << 20;
 
     private static final long TIMEOUT_SECONDS_MAX = Duration.ofDays(365).toSeconds();
     private static final int PRIORITY_MAX = 9;
+
+    enum Input {
+        raw,
+        json,
+        csv
+    }
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -67,11 +83,15 @@ final class ProduceCommand implements Callable<Integer> {
             description = {
                 "raw: each line is a value, byte for byte, without its line feed. A carriage return is part of the"
                         + " value.",
-                "json: each line is an object as consume -o json prints it. Its topic, partition and offset are"
-                        + " ignored.",
+                "json: each line is a record as the HTTP API takes it, such as {\"key\": \"a\", \"value\": {\"n\": 1}},"
+                        + " or as consume -o json prints it. Its topic, partition and offset are ignored.",
+                "csv: each row becomes a JSON object of strings. The first row names the columns.",
                 "Default: ${DEFAULT-VALUE}."
             })
-    RecordPrinter.Form input = RecordPrinter.Form.raw;
+    Input input = Input.raw;
+
+    @Mixin
+    CsvOptions csv = new CsvOptions();
 
     @Option(
             names = {"-k", "--key"},
@@ -84,14 +104,15 @@ final class ProduceCommand implements Callable<Integer> {
             names = "--key-separator",
             converter = Arguments.Separator.class,
             paramLabel = "TEXT",
-            description = "Text that separates the key from the value in each line.")
+            description =
+                    "Text that separates the key from the value in each line. A line without it fails, unless --key is given.")
     @Nullable
     String separator;
 
     @Option(
             names = "--delete",
-            description = "Each line is a key, sent without a value. In a compacted topic this deletes the earlier"
-                    + " records of the key.")
+            description = "Each line of text is a key, sent without a value. In a compacted topic this deletes the"
+                    + " earlier records of the key.")
     boolean delete;
 
     @Option(
@@ -157,8 +178,10 @@ final class ProduceCommand implements Callable<Integer> {
     long timeoutSeconds;
 
     private final AtomicLong acknowledged = new AtomicLong();
-    private final AtomicLong failed = new AtomicLong();
-    private final AtomicReference<String> firstFailure = new AtomicReference<>();
+    private final LineFailures failures = new LineFailures();
+    private final Progress progress = new Progress();
+    private long sent;
+    private long bytes;
 
     @Override
     public Integer call() throws IOException {
@@ -170,48 +193,54 @@ final class ProduceCommand implements Callable<Integer> {
                 .compression(batch.compression())
                 .deliveryTimeout(Duration.ofSeconds(Math.min(timeoutSeconds, TIMEOUT_SECONDS_MAX)))
                 .build();
-        LineForm form = new LineForm(input, key, separator, idSeparator, delete);
-        Progress progress = new Progress();
         long started = System.nanoTime();
-        long sent = 0;
-        long bytes = 0;
-        try (InputLines lines = new InputLines(open(), LINE_BYTES_MAX);
+        IOException unreadable = null;
+        try (InputStream in = file == null ? System.in : TextFile.open(file);
                 HoldfastClient client = connect.connect()) {
             if (idSeparator != null) {
                 checkDedupWindow(client);
             }
             try (Producer producer = client.newProducer(settings)) {
-                for (Line line = lines.next(); line != null; line = lines.next()) {
-                    bytes += line.size();
-                    sent++;
-                    send(line, form, producer);
-                    if (sent % 100 == 0) {
-                        progress.show(sent + " sent, " + acknowledged.get() + " acknowledged");
-                    }
+                try {
+                    sendAll(records(in, producer), producer);
+                } catch (IOException e) {
+                    unreadable = e; // the user also needs to know what became of the earlier lines
                 }
                 producer.flush();
             }
         }
         double seconds = (System.nanoTime() - started) / 1e9;
-        awaitCallbacks(sent);
+        awaitCallbacks();
         progress.done(String.format(
                 Locale.ROOT,
                 "%d records acknowledged in %.2f s (%.1f MB/s)",
                 acknowledged.get(),
                 seconds,
                 bytes / 1e6 / seconds));
-        if (failed.get() > 0) {
-            Output.error(failed.get() + " records failed; the first because: " + firstFailure.get());
-            return Main.EXIT_FAILED;
+        failures.report().forEach(Output::error);
+        if (unreadable != null) {
+            throw unreadable;
         }
-        return 0;
+        return failures.count() > 0 ? Main.EXIT_FAILED : 0;
     }
 
     private void checkOptions() {
-        if (input == RecordPrinter.Form.json && (delete || key != null || separator != null || idSeparator != null)) {
+        if (input == Input.json && (delete || key != null || separator != null || idSeparator != null)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--input json cannot be combined with --key, --key-separator, --id-separator or --delete");
+        }
+        if (input == Input.csv && (delete || separator != null || idSeparator != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--input csv cannot be combined with --key-separator, --id-separator or --delete: see --key-column");
+        }
+        if (input != Input.csv && csv.isUsed()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--key-column, --columns and --csv-separator need --input csv");
+        }
+        if (key != null && csv.hasKeyColumn()) {
+            throw new ParameterException(spec.commandLine(), "give --key or --key-column, not both");
         }
         if (delete && (key != null || separator != null)) {
             throw new ParameterException(
@@ -237,19 +266,45 @@ final class ProduceCommand implements Callable<Integer> {
         }
     }
 
-    private void send(Line line, LineForm form, Producer producer) {
-        ProducerRecord record;
-        try {
-            record = withOptions(form.record(topic, partition, line));
-        } catch (IllegalArgumentException e) {
-            failed(line, e.getMessage(), WriteOutcome.NOT_APPLIED);
-            return;
+    private RecordInput records(InputStream in, Producer producer) throws IOException {
+        String source = file == null ? "the input" : file.toString();
+        Destination to =
+                new Destination(topic, partition, () -> Math.min(RECORD_BYTES_MAX, producer.recordBytesMax(topic)));
+        return switch (input) {
+            case raw ->
+                new RawInput(
+                        in,
+                        source,
+                        new LineForm(key, separator, idSeparator, delete),
+                        to,
+                        warning -> progress.done("warning: " + warning));
+            case json -> new JsonInput(in, source, to);
+            case csv -> new CsvInput(in, source, csv, key, to);
+        };
+    }
+
+    private void sendAll(RecordInput records, Producer producer) throws IOException {
+        for (Entry entry = records.next(); entry != null; entry = records.next()) {
+            bytes += entry.bytes();
+            if (entry.problem() != null) {
+                sent++;
+                failures.add(entry.line(), entry.problem(), WriteOutcome.NOT_APPLIED);
+            }
+            for (ProducerRecord record : entry.records()) {
+                send(entry.line(), withOptions(record), producer);
+                if (++sent % 100 == 0) {
+                    progress.show(sent + " sent, " + acknowledged.get() + " acknowledged");
+                }
+            }
         }
+    }
+
+    private void send(long line, ProducerRecord record, Producer producer) {
         producer.send(record).whenComplete((position, failure) -> {
             if (failure == null) {
                 acknowledged.incrementAndGet();
             } else {
-                failed(
+                failures.add(
                         line,
                         failure.getMessage(),
                         failure instanceof HoldfastException refusal ? refusal.outcome() : WriteOutcome.UNKNOWN);
@@ -257,32 +312,32 @@ final class ProduceCommand implements Callable<Integer> {
         });
     }
 
+    /** An option replaces what a line of JSON says. */
     private ProducerRecord withOptions(ProducerRecord plain) {
         ProducerRecord record = plain;
         if (priority != null) {
-            record = record.withPriority(priority);
+            record = without(HeaderNames.PRIORITY, record).withPriority(priority);
         }
         if (timeToLive != null) {
-            record = record.withTimeToLive(timeToLive);
+            record = without(HeaderNames.TTL_MS, record).withTimeToLive(timeToLive);
         }
         Instant due = delay == null ? deliverAt : Instant.now().plus(delay);
-        return due == null ? record : record.withDeliverAt(due);
+        return due == null ? record : without(HeaderNames.DELIVER_AT_MS, record).withDeliverAt(due);
     }
 
-    private void failed(Line line, @Nullable String why, WriteOutcome outcome) {
-        firstFailure.compareAndSet(null, "line " + line.number() + ": " + why + " (outcome " + outcome + ")");
-        failed.incrementAndGet();
+    private static ProducerRecord without(String header, ProducerRecord record) {
+        List<RecordHeader> others = record.headers().stream()
+                .filter(one -> !one.name().equals(header))
+                .toList();
+        return new ProducerRecord(
+                record.topic(), record.partition(), record.key(), record.value(), others, record.timestampMs());
     }
 
     /** The callbacks of the last records may still run after flush returns. */
-    private void awaitCallbacks(long sent) {
+    private void awaitCallbacks() {
         long deadline = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-        while (acknowledged.get() + failed.get() < sent && System.nanoTime() < deadline) {
+        while (acknowledged.get() + failures.count() < sent && System.nanoTime() < deadline) {
             Thread.onSpinWait();
         }
-    }
-
-    private InputStream open() throws IOException {
-        return file == null ? System.in : Files.newInputStream(file);
     }
 }

@@ -13,7 +13,6 @@ import io.holdfast.client.ReceivedRecord;
 import io.holdfast.node.Node;
 import io.holdfast.record.RecordHeader;
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,35 +163,44 @@ class RecordBytesTest {
         assertThat(consume(topic)).isEqualTo("a\n".getBytes(UTF_8));
     }
 
-    /** With less memory than the line has bytes. */
     @Test
-    void shouldPassOverALineThatIsTooLong() throws Exception {
-        long size = 5_000_000_000L;
-        InputStream input = new InputStream() {
-            private long at;
-
-            @Override
-            public int read() {
-                throw new UnsupportedOperationException();
-            }
-
-            @Override
-            public int read(byte[] into, int from, int length) {
-                int count = (int) Math.min(length, size + 3 - at);
-                for (int i = 0; i < count && at + i >= size - length; i++) {
-                    into[from + i] = (byte) (at + i < size ? 'x' : at + i == size ? '\n' : 'y');
-                }
-                at += count;
-                return count == 0 ? -1 : count;
-            }
-        };
-        try (InputLines lines = new InputLines(input, 1_000)) {
-            assertThat(lines.next()).isEqualTo(new InputLines.Line(1, null, size));
-            assertThat(lines.next())
-                    .extracting(InputLines.Line::number, InputLines.Line::size)
-                    .containsExactly(2L, 2L);
-            assertThat(lines.next()).isNull();
+    void shouldNameTheLimitOfTheTopic() {
+        String topic = newTopic();
+        String large = "x".repeat(3 << 20);
+        for (List<String> form : List.of(
+                List.of("raw", "a\n" + large),
+                List.of("json", "{}\n{\"value\": \"" + large + "\"}"),
+                List.of("csv", "a\n" + large))) {
+            CommandRun run = produceAny(topic, form.get(1).getBytes(UTF_8), "-i", form.get(0));
+            assertThat(run.code()).isEqualTo(1);
+            assertThat(run.err()).contains("line 2", "at most 1048576 bytes");
         }
+    }
+
+    @Test
+    void shouldPutBackARecordWhoseJsonIsSixTimesLarger() {
+        String topic = newTopic();
+        String copy = newTopic();
+        produce(topic, new byte[1_000_000]);
+        produce(copy, consume(topic, "-o", "json"), "-i", "json");
+        assertThat(consume(copy)).isEqualTo(consume(topic)).hasSize(1_000_001);
+    }
+
+    @Test
+    void shouldSendTheRowsBeforeABrokenQuoteAndNameEachLine() {
+        String topic = newTopic();
+        byte[] rows = "id;n\n007;1\n8\n;2\n9;\"open\n10;3\n".getBytes(UTF_8);
+        CommandRun run = produceAny(topic, rows, "-i", "csv", "--key-column", "id");
+        assertThat(run.code()).isEqualTo(1);
+        assertThat(run.err()).contains("1 records acknowledged", "2 records failed", "line 3", "line 4", "line 5 and");
+        assertThat(all(topic)).singleElement().asString().startsWith("'007'='{\"id\":\"007\",\"n\":\"1\"}'");
+    }
+
+    @Test
+    void shouldPreferAnOptionToTheFieldOfALine() {
+        String topic = newTopic();
+        produce(topic, "{\"priority\": 1}".getBytes(UTF_8), "-i", "json", "--priority", "7");
+        assertThat(all(topic)).singleElement().asString().endsWith("[holdfast-priority:'7']");
     }
 
     @Test

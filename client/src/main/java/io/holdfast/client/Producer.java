@@ -94,11 +94,7 @@ public final class Producer implements AutoCloseable {
     public void send(ProducerRecord record, SendCallback callback) {
         LogRecord log = record.toLog();
         int bytes = RecordBatchBuilder.sizeInBytesMax(log);
-        int partitions = routes.partitionsIfKnown(record.topic());
-        if (partitions == 0) {
-            partitions = routes.partitions(
-                    record.topic(), min(settings.deliveryTimeout(), TOPIC_PATIENCE_MAX), check::notFound);
-        }
+        int partitions = partitions(record.topic());
         Integer asked = record.partition();
         if (asked != null && (asked < 0 || asked >= partitions)) {
             throw HoldfastException.notApplied(
@@ -125,6 +121,25 @@ public final class Producer implements AutoCloseable {
             identity.checkUsable();
             sender.pump(accumulator.add(record, log, bytes, callback));
         }
+    }
+
+    /**
+     * The most bytes that the key, value and headers of a record in this topic can have. Waits until the topic is known. The topic's
+     * {@code max_message_bytes} can refuse a smaller record, because it counts compressed bytes.
+     *
+     * @throws HoldfastException if the topic is not found
+     */
+    public int recordBytesMax(String topic) {
+        partitions(topic);
+        SizeLimits limits = routes.limits().raisedBy(routes.ranges(topic).batchBytesMax());
+        return Math.min(limits.recordBytes(), limits.batchBytes());
+    }
+
+    private int partitions(String topic) {
+        int known = routes.partitionsIfKnown(topic);
+        return known > 0
+                ? known
+                : routes.partitions(topic, min(settings.deliveryTimeout(), TOPIC_PATIENCE_MAX), check::notFound);
     }
 
     private static Duration min(Duration a, Duration b) {

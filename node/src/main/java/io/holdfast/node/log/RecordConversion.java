@@ -33,7 +33,7 @@ public final class RecordConversion {
     }
 
     /** @param nowMs the time of a record that has none */
-    static LogRecord toLog(Record record, long nowMs) {
+    public static LogRecord toLog(Record record, long nowMs) {
         List<RecordHeader> headers = new ArrayList<>(record.getHeadersCount());
         for (Header header : record.getHeadersList()) {
             headers.add(toLog(header));

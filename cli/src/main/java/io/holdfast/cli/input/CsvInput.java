@@ -1,0 +1,155 @@
+package io.holdfast.cli.input;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Utf8;
+import io.holdfast.cli.input.CsvRows.Row;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.text.TextEncoding;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** CSV. The value of a record is a JSON object with the cells of a row, each as the text that was typed. */
+public final class CsvInput implements RecordInput {
+    private static final CharMatcher AROUND_NAMES = CharMatcher.whitespace().or(CharMatcher.is('\uFEFF'));
+    private static final CharMatcher SEPARATORS = CharMatcher.anyOf(CsvRows.USUAL_SEPARATORS);
+
+    private final CsvRows rows;
+    private final Destination to;
+    private final @Nullable String key;
+    private final boolean hasHeader;
+    private final List<String> names;
+    /** Negative without one. */
+    private final int keyColumn;
+
+    /**
+     * Reads the header.
+     *
+     * @param name of the input, for messages
+     * @param key of every record, if there is no key column
+     * @throws IOException if the header is not valid
+     */
+    public CsvInput(InputStream in, String name, CsvOptions options, @Nullable String key, Destination to)
+            throws IOException {
+        rows = new CsvRows(TextEncoding.asUtf8(in, name), options.separator, to);
+        this.to = to;
+        this.key = key;
+        hasHeader = options.columns == null;
+        names = options.columns == null ? header(rows, name) : trimmed(options.columns);
+        checkUnique(names);
+        keyColumn = options.keyColumn == null || names.isEmpty() ? -1 : column(names, options.keyColumn);
+    }
+
+    /** Empty if the input has no rows. */
+    private static List<String> header(CsvRows rows, String name) throws IOException {
+        for (Row row = rows.next(); row != null; row = rows.next()) {
+            if (!isBlank(row)) {
+                try {
+                    return trimmed(decoded(row));
+                } catch (IllegalArgumentException e) {
+                    throw new IOException(name + ", line " + row.line() + ": " + e.getMessage(), e);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private static List<String> trimmed(List<String> names) {
+        return names.stream().map(AROUND_NAMES::trimFrom).toList();
+    }
+
+    private static void checkUnique(List<String> names) throws IOException {
+        Map<String, Integer> columns = new HashMap<>();
+        for (int i = 0; i < names.size(); i++) {
+            Integer earlier = columns.put(names.get(i), i);
+            if (earlier != null && !names.get(i).isEmpty()) {
+                throw new IOException("give each column its own name: the header repeats '" + names.get(i)
+                        + "' in columns " + (earlier + 1) + " and " + (i + 1));
+            }
+        }
+    }
+
+    private static int column(List<String> names, String wanted) throws IOException {
+        if (names.contains(wanted)) {
+            return names.indexOf(wanted);
+        }
+        int[] alike = IntStream.range(0, names.size())
+                .filter(i -> names.get(i).equalsIgnoreCase(wanted))
+                .toArray();
+        if (alike.length != 1) {
+            throw new IOException("choose a --key-column of the header, which is the first row: it has " + names
+                    + ", but not '" + wanted + "'");
+        }
+        return alike[0];
+    }
+
+    @Override
+    public @Nullable Entry next() throws IOException {
+        Row row = rows.next();
+        if (row == null) {
+            return null;
+        }
+        long bytes = row.cells().stream().mapToLong(String::length).sum();
+        return Entry.of(row.line(), bytes, () -> isBlank(row) ? List.of() : List.of(record(decoded(row))));
+    }
+
+    private static boolean isBlank(Row row) {
+        return row.cells().stream().allMatch(String::isBlank);
+    }
+
+    private static List<String> decoded(Row row) {
+        return row.cells().stream()
+                .map(cell -> {
+                    byte[] bytes = cell.getBytes(ISO_8859_1);
+                    if (!Utf8.isWellFormed(bytes) || cell.indexOf('\0') >= 0) {
+                        throw new IllegalArgumentException(
+                                "save the input as CSV in UTF-8: the line has another encoding, such as Windows-1252");
+                    }
+                    return new String(bytes, UTF_8);
+                })
+                .toList();
+    }
+
+    private ProducerRecord record(List<String> cells) {
+        checkShape(cells);
+        ObjectNode value = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < cells.size(); i++) {
+            if (i < names.size() && !names.get(i).isEmpty()) {
+                value.put(names.get(i), cells.get(i));
+            } else if (!cells.get(i).isEmpty()) {
+                throw new IllegalArgumentException(
+                        "column " + (i + 1) + " has a value, but its name in the header is empty");
+            }
+        }
+        String recordKey = keyColumn < 0 ? key : cells.get(keyColumn);
+        if (keyColumn >= 0 && cells.get(keyColumn).isEmpty()) {
+            throw new IllegalArgumentException("its key column '" + names.get(keyColumn) + "' is empty");
+        }
+        return to.record(
+                recordKey == null ? null : recordKey.getBytes(UTF_8),
+                value.toString().getBytes(UTF_8));
+    }
+
+    private void checkShape(List<String> cells) {
+        if (cells.size() != names.size()) {
+            throw new IllegalArgumentException("it has " + cells.size() + " columns, but "
+                    + (hasHeader ? "the header (the first row) has " : "--columns names ") + names.size());
+        }
+        if (!rows.knowsSeparator() && SEPARATORS.and(CharMatcher.isNot(',')).matchesAnyOf(cells.get(0))) {
+            throw new IllegalArgumentException("it has a separator, but the first row has none: remove any title above"
+                    + " the header, or give --csv-separator");
+        }
+        if (hasHeader && trimmed(cells).equals(names)) {
+            throw new IllegalArgumentException("it repeats the header");
+        }
+    }
+}

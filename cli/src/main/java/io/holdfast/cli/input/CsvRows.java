@@ -1,0 +1,180 @@
+package io.holdfast.cli.input;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.BufferedReader;
+import java.io.FilterReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Splits CSV into rows and cells. Each character of a cell stands for one byte, so a row in a wrong encoding does not affect others. */
+final class CsvRows {
+    /** Pattern of a character that can separate columns. */
+    static final String SEPARATOR = "[\\t -~&&[^\"\\p{Alnum}]]";
+
+    /** The separators that are found without an option. */
+    static final String USUAL_SEPARATORS = ",;\t|";
+
+    private static final Pattern EXCEL_LINE =
+            Pattern.compile("\"?sep=(" + SEPARATOR + ")\"?[,;\\t]*", Pattern.CASE_INSENSITIVE);
+    private static final Pattern LINE_END = Pattern.compile("\r\n|\r|\n");
+    private static final int COLUMNS_MAX = 16_384;
+
+    private final Destination to;
+    private final CsvParser parser;
+    private final boolean knowsSeparator;
+    private long line = 1;
+    private long bytesOfRow;
+
+    /** @param line at which the row starts */
+    record Row(long line, List<String> cells) {}
+
+    /** @param given the separator; null to take it from Excel's {@code sep=} line or from the first row */
+    CsvRows(InputStream utf8, @Nullable Character given, Destination to) throws IOException {
+        this.to = to;
+        BufferedReader in = new BufferedReader(new InputStreamReader(utf8, ISO_8859_1));
+        Character separator = given;
+        String first = peekRow(in);
+        Matcher excel = EXCEL_LINE.matcher(first);
+        if (excel.matches()) {
+            in.readLine();
+            line++;
+            separator = given == null ? Character.valueOf(excel.group(1).charAt(0)) : given;
+        } else if (given == null) {
+            separator = separatorOf(first);
+        }
+        knowsSeparator = separator != null;
+        parser = CsvFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .build())
+                .build()
+                .createParser(new RowLimit(in));
+        parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator == null ? ',' : separator));
+    }
+
+    /** Skips blank lines, and returns the start of the next row. */
+    private String peekRow(BufferedReader in) throws IOException {
+        while (true) {
+            in.mark(Destination.SMALL_BYTES + 1);
+            StringBuilder row = new StringBuilder();
+            Quotes quotes = new Quotes();
+            int next = in.read();
+            while (next >= 0
+                    && row.length() < Destination.SMALL_BYTES - 1
+                    && (quotes.contain((char) next) || (next != '\r' && next != '\n'))) {
+                row.append((char) next);
+                next = in.read();
+            }
+            in.reset();
+            if ((next != '\r' && next != '\n') || !row.toString().isBlank()) {
+                return row.toString();
+            }
+            in.readLine();
+            line++;
+        }
+    }
+
+    /** Null if the row has one column. */
+    private @Nullable Character separatorOf(String row) throws IOException {
+        Character found = null;
+        Quotes quotes = new Quotes();
+        for (int i = 0; i < row.length(); i++) {
+            char next = row.charAt(i);
+            if (!quotes.contain(next) && USUAL_SEPARATORS.indexOf(next) >= 0) {
+                if (found != null && found != next) {
+                    throw new IOException("choose the separator with --csv-separator: line " + line + " has both '"
+                            + found + "' and '" + next + "'");
+                }
+                found = next;
+            }
+        }
+        return found;
+    }
+
+    /** Follows the quotes of a row whose separator is not known yet. */
+    private static final class Quotes {
+        private boolean isOpen;
+        private boolean canOpen = true;
+
+        /** Whether the next character of the row is in quotes. */
+        boolean contain(char next) {
+            if (next == '"' && (isOpen || canOpen)) {
+                isOpen = !isOpen;
+                canOpen = true;
+            } else {
+                canOpen = USUAL_SEPARATORS.indexOf(next) >= 0;
+            }
+            return isOpen;
+        }
+    }
+
+    /** False if no separator was given, and the first row has none. */
+    boolean knowsSeparator() {
+        return knowsSeparator;
+    }
+
+    /**
+     * The next row; null at the end.
+     *
+     * @throws IOException if the end of the row cannot be found
+     */
+    @Nullable
+    Row next() throws IOException {
+        bytesOfRow = 0;
+        List<String> cells = new ArrayList<>();
+        try {
+            if (parser.nextToken() == null) {
+                return null;
+            }
+            while (parser.nextToken() == JsonToken.VALUE_STRING) {
+                if (cells.size() == COLUMNS_MAX) {
+                    throw stopped("a row has at most " + COLUMNS_MAX + " columns");
+                }
+                cells.add(parser.getText());
+            }
+        } catch (JsonProcessingException e) {
+            throw stopped("close each quote at the end of its column, and write a quote inside of quotes twice: "
+                    + e.getOriginalMessage());
+        }
+        Row row = new Row(line++, cells);
+        cells.forEach(cell -> line += LINE_END.matcher(cell).results().count());
+        return row;
+    }
+
+    private IOException stopped(String cause) {
+        return new IOException("line " + line + " and later lines were not sent: " + cause);
+    }
+
+    /** Ends the input before the parser holds a row that cannot be a record. */
+    private final class RowLimit extends FilterReader {
+        RowLimit(Reader in) {
+            super(in);
+        }
+
+        @Override
+        public int read(char[] into, int from, int length) throws IOException {
+            // The parser reads ahead, and quotes around cells are not part of the record.
+            long beyondSmall = bytesOfRow - Destination.SMALL_BYTES;
+            if (beyondSmall > 0 && beyondSmall > to.recordBytesMax().getAsInt()) {
+                throw stopped(to.tooLarge("the row has more than " + beyondSmall + " bytes") + "; or close its quote");
+            }
+            int count = super.read(into, from, length);
+            bytesOfRow += Math.max(0, count);
+            return count;
+        }
+    }
+}

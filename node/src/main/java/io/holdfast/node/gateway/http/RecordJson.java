@@ -1,0 +1,37 @@
+package io.holdfast.node.gateway.http;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.record.LogRecord;
+import io.holdfast.v1.Record;
+
+/** Reads a record in the JSON of the HTTP API, for the command line. */
+public final class RecordJson {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private RecordJson() {}
+
+    /** @throws Refusal if the bytes are not one JSON object */
+    public static ObjectNode parse(byte[] json) {
+        return RequestJson.parse(json);
+    }
+
+    /**
+     * The record as a node stores it.
+     *
+     * @throws Refusal if a field is unknown or invalid
+     */
+    public static LogRecord record(ObjectNode object) {
+        byte[] body;
+        try {
+            body = JSON.writeValueAsBytes(object);
+        } catch (JsonProcessingException e) {
+            throw Refusal.invalid("correct the record: " + e.getOriginalMessage());
+        }
+        Record record = RequestJson.ofBody(Record.getDescriptor(), "*", body).build(Record.getDefaultInstance());
+        return RecordConversion.toLog(record, System.currentTimeMillis());
+    }
+}
