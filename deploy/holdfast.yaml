@@ -1,7 +1,7 @@
 # Every setting of a Holdfast node, with its default. A node reads this file with
 #   holdfast server --config holdfast.yaml
 # then the environment (HOLDFAST_NODE_DATA_DIR for node.data-dir), then --set key=value. Later ones win.
-# Durations: 200ms, 10s, 5m, 24h, 7d. Sizes: 512, 64KiB, 1MiB, 2GiB. A node refuses unknown keys.
+# Durations: 200ms, 10s, 1h30m, 7d. Sizes: 512, 64KiB, 10MB, 2GiB. A node refuses unknown and repeated keys.
 
 node:
   # Number of this node, unique in the cluster. It belongs to the data directory and cannot be changed later.

@@ -1,13 +1,18 @@
 package io.holdfast.cli;
 
+import io.holdfast.node.config.Choices;
+import io.holdfast.node.config.Numbers;
+import io.holdfast.node.config.Times;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads the values of arguments. Numbers are counts, offsets and ports, so negative ones are refused. */
@@ -17,8 +22,8 @@ public final class Arguments {
     private Arguments() {}
 
     static void register(CommandLine commands) {
-        ITypeConverter<Integer> integers = text -> (int) number(text, Integer.MAX_VALUE);
-        ITypeConverter<Long> longs = text -> number(text, Long.MAX_VALUE);
+        ITypeConverter<Integer> integers = text -> (int) number(text, 0, Integer.MAX_VALUE);
+        ITypeConverter<Long> longs = text -> number(text, 0, Long.MAX_VALUE);
         commands.registerConverter(int.class, integers)
                 .registerConverter(Integer.class, integers)
                 .registerConverter(long.class, longs)
@@ -26,19 +31,48 @@ public final class Arguments {
                 .registerConverter(Instant.class, Arguments::time)
                 .registerConverter(Path.class, Arguments::file)
                 .registerConverter(Pattern.class, Arguments::pattern);
+        registerChoices(commands);
     }
 
-    private static long number(String text, long max) {
-        return parse(text, Long::parseLong, n -> n >= 0 && n <= max, "a whole number from 0 to " + max);
+    private static void registerChoices(CommandLine command) {
+        for (ArgSpec argument : command.getCommandSpec().args()) {
+            for (Class<?> type : argument.auxiliaryTypes()) {
+                if (type.isEnum()) {
+                    registerChoice(command, type);
+                }
+            }
+        }
+        command.getSubcommands().values().forEach(Arguments::registerChoices);
     }
 
-    /** A time from 1970 to 9999. */
+    private static <T> void registerChoice(CommandLine command, Class<T> type) {
+        command.registerConverter(type, text -> read(() -> Choices.of(text, type)));
+    }
+
+    /** Runs a reader of values, and turns its refusal into the one that picocli expects. */
+    public static <T> T read(Supplier<T> reader) {
+        try {
+            return reader.get();
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    private static long number(String text, long min, long max) {
+        return read(() -> Numbers.whole(text, min, max));
+    }
+
+    /** A time from 1970 to 9999. If the text names no zone, uses the zone of this machine and says so on standard error. */
     public static Instant time(String text) {
-        return parse(
-                text.trim(),
-                Instant::parse,
-                time -> !time.isBefore(Instant.EPOCH) && !time.isAfter(TIME_MAX),
-                "a time such as 2026-01-31T12:00:00Z");
+        ZoneId zone = ZoneId.systemDefault();
+        Instant time = read(() -> Times.parse(text, zone));
+        if (time.isBefore(Instant.EPOCH) || time.isAfter(TIME_MAX)) {
+            throw new TypeConversionException("'" + text + "' is not a time from 1970 to 9999");
+        }
+        if (!Times.hasZone(text)) {
+            Output.error("read " + text.strip() + " in the time zone " + zone + ": " + time);
+        }
+        return time;
     }
 
     private static Path file(String text) {
@@ -59,7 +93,7 @@ public final class Arguments {
 
         @Override
         public Integer convert(String text) {
-            return parse(text, Integer::valueOf, port -> port > 0 && port <= MAX, "a port from 1 to " + MAX);
+            return (int) number(text, 1, MAX);
         }
     }
 
@@ -67,7 +101,7 @@ public final class Arguments {
     public static final class FromOne implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
-            return parse(text, Integer::valueOf, count -> count > 0, "a whole number from 1 to " + Integer.MAX_VALUE);
+            return (int) number(text, 1, Integer.MAX_VALUE);
         }
     }
 
@@ -85,7 +119,7 @@ public final class Arguments {
             if (isAllowed.apply(value)) {
                 return value;
             }
-        } catch (IllegalArgumentException | DateTimeException e) {
+        } catch (IllegalArgumentException e) {
             throw new TypeConversionException("'" + text + "' is not " + wanted);
         }
         throw new TypeConversionException("'" + text + "' is not " + wanted);

@@ -63,7 +63,7 @@ public final class ConnectOptions {
      */
     public HoldfastClient connect() {
         Context from = context();
-        List<String> chosen = addresses;
+        List<String> chosen = addresses.stream().map(String::strip).toList();
         if (chosen.isEmpty()) {
             String other = from.address().isEmpty() ? variable("HOLDFAST_ADDRESS") : from.address();
             chosen = other == null ? List.of("127.0.0.1:7400") : List.of(other.split("\\s*,\\s*"));
@@ -74,7 +74,7 @@ public final class ConnectOptions {
             throw new HoldfastException(
                     ErrorReason.UNAVAILABLE,
                     WriteOutcome.NOT_APPLIED,
-                    "check --address: no host is known as " + String.join("check --address: cannot resolve ", unknown));
+                    "check --address: no host is known as " + String.join(" or ", unknown));
         }
         return HoldfastClient.connect(ClientSettings.builder(String.join(",", chosen))
                 .name("holdfast-cli")

@@ -1,7 +1,8 @@
 package io.holdfast.cli;
 
+import io.holdfast.text.TextFile;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ final class Contexts {
     private static final String ADDRESS = ".address";
     private static final String CERTIFICATES = ".certificates";
     private static final String USER = ".user";
+    private static final int MEBIBYTES_MAX = 1;
 
     private final Path file;
     private final Properties entries = new Properties();
@@ -37,9 +39,12 @@ final class Contexts {
     private Contexts(Path file) throws IOException {
         this.file = file;
         if (Files.exists(file)) {
-            try (Reader in = Files.newBufferedReader(file)) {
-                entries.load(in);
+            try {
+                entries.load(new StringReader(TextFile.read(file, MEBIBYTES_MAX)));
+            } catch (IllegalArgumentException e) {
+                throw new IOException("write each backslash in " + file + " twice: " + e.getMessage(), e);
             }
+            entries.replaceAll((key, value) -> value.toString().stripTrailing());
         }
     }
 

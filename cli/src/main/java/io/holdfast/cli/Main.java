@@ -47,6 +47,9 @@ public final class Main implements Runnable {
     /** gRPC logs each failed attempt to connect with a stack trace. The call then fails with the same reason, which commands print once. */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
+    /** Java puts this character in place of bytes that it cannot decode. */
+    private static final char UNDECODABLE = 0xfffd;
+
     static final int EXIT_FAILED = 1;
     static final int EXIT_USAGE = 2;
     static final int EXIT_CONFIG = 3;
@@ -96,9 +99,23 @@ public final class Main implements Runnable {
 
     /** Runs a command line and returns the exit code. */
     public static int execute(String... args) {
+        for (int i = 0; i < args.length; i++) {
+            if (args[i].indexOf(UNDECODABLE) >= 0) {
+                Output.error("holdfast: set your terminal or script to UTF-8: argument " + (i + 1)
+                        + " has another encoding");
+                return EXIT_USAGE;
+            }
+        }
         StringWriter help = new StringWriter();
         CommandLine commands = commandLine(args).setOut(new PrintWriter(help, true));
-        int code = commands.execute(args);
+        // Only in place of the command does @FILE name a file of arguments. Keys, names and offsets can start with @
+        // too.
+        boolean hasFile = args.length > 0 && args[0].startsWith("@");
+        String[] escaped = args.clone();
+        for (int i = 1; hasFile && i < args.length; i++) {
+            escaped[i] = args[i].replaceFirst("^@(?=.)", "@@");
+        }
+        int code = commands.setExpandAtFiles(hasFile).execute(escaped);
         try {
             Output.text(help.toString());
             return code;
@@ -121,7 +138,7 @@ public final class Main implements Runnable {
             }
             commands.addSubcommand(command);
         }
-        commands.setCaseInsensitiveEnumValuesAllowed(true)
+        commands.setExpandAtFiles(false)
                 .setParameterExceptionHandler((wrong, arguments) -> Failures.refuse(wrong))
                 .setExecutionExceptionHandler((failure, command, parsed) -> Failures.explain(failure, command));
         Arguments.register(commands);

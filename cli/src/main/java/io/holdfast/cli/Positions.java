@@ -1,18 +1,16 @@
 package io.holdfast.cli;
 
 import io.holdfast.client.Position;
-import io.holdfast.node.config.Units;
+import io.holdfast.node.config.Starts;
+import io.holdfast.v1.Start;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /** Reads positions: earliest, latest, @OFFSET, 1h (ago), 2026-01-31T12:00:00Z. */
 public final class Positions implements ITypeConverter<Position> {
-    public static final String FORMS =
-            "earliest, latest, @OFFSET, an age such as 1h, or a time such as 2026-01-31T12:00:00Z";
+    public static final String FORMS = Starts.FORMS;
 
     /** The position in the form that {@link #convert} reads. Null means earliest. */
     public static String text(@Nullable Position position) {
@@ -27,27 +25,14 @@ public final class Positions implements ITypeConverter<Position> {
 
     @Override
     public Position convert(String text) {
-        String value = text.trim().toLowerCase(Locale.ROOT);
-        try {
-            if (value.equals("earliest")) {
-                return Position.earliest();
-            }
-            if (value.equals("latest")) {
-                return Position.latest();
-            }
-            if (value.startsWith("@")) {
-                long offset = Long.parseLong(value.substring(1));
-                if (offset >= 0) {
-                    return Position.offset(offset);
-                }
-                throw new IllegalArgumentException("negative");
-            }
-            if (value.indexOf('-') > 0) {
-                return Position.time(Arguments.time(text));
-            }
-            return Position.time(Instant.now().minus(Units.duration(value)));
-        } catch (IllegalArgumentException | TypeConversionException e) {
-            throw new TypeConversionException("'" + text + "' is not one of " + FORMS);
+        Start start = Arguments.read(() -> Starts.parse(text, Instant.now(), Arguments::time));
+        if (start.hasTime()) {
+            return Position.time(Instant.ofEpochSecond(
+                    start.getTime().getSeconds(), start.getTime().getNanos()));
         }
+        if (start.hasOffset()) {
+            return Position.offset(start.getOffset());
+        }
+        return start.getEarliest() ? Position.earliest() : Position.latest();
     }
 }

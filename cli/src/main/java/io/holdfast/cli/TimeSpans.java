@@ -6,17 +6,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /** Reads and writes lengths of time: 200ms, 10s, 5m, 24h, 7d. */
 public final class TimeSpans implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-        try {
-            return Units.duration(text);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(e.getMessage());
-        }
+        return Arguments.read(() -> Units.duration(text));
     }
 
     /** A duration in short form, such as 1m30s; none for null. */

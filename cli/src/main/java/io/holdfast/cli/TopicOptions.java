@@ -11,7 +11,6 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** Settings of a topic: retention, deduplication, rate, compaction, and rules for new records. Settings that are not given stay as they are. */
 public final class TopicOptions {
@@ -29,22 +28,14 @@ public final class TopicOptions {
     static final class Times implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            try {
-                return Units.longDuration(text);
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
+            return Arguments.read(() -> Units.longDuration(text));
         }
     }
 
     public static final class Sizes implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            try {
-                return Units.bytes(text);
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
+            return Arguments.read(() -> Units.bytes(text));
         }
     }
 

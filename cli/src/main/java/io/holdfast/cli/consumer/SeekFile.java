@@ -1,40 +1,58 @@
 package io.holdfast.cli.consumer;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import io.holdfast.client.Position;
 import io.holdfast.client.SeekTarget;
+import io.holdfast.node.config.Numbers;
+import io.holdfast.text.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Offsets in a file, with lines of the form TOPIC PARTITION OFFSET. Ignores empty lines, and lines that start with #. */
 final class SeekFile {
+    private static final int MEBIBYTES_MAX = 4;
+
     private SeekFile() {}
 
-    /** @throws IOException also if a line has another form */
+    /** @throws IOException also if a line has another form, or repeats a partition with another offset */
     static List<SeekTarget> read(Path file) throws IOException {
-        List<SeekTarget> targets = new ArrayList<>();
-        List<String> lines = Files.readAllLines(file);
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).trim();
+        Map<String, SeekTarget> targets = new LinkedHashMap<>();
+        int number = 0;
+        for (String line : Splitter.on('\n').trimResults().split(TextFile.read(file, MEBIBYTES_MAX))) {
+            number++;
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
-            String[] words = line.split("\\s+");
             try {
-                if (words.length != 3) {
-                    throw new NumberFormatException("3 words");
-                }
-                targets.add(new SeekTarget(
-                        words[0],
-                        Integer.parseUnsignedInt(words[1]),
-                        Position.offset(Long.parseUnsignedLong(words[2]))));
-            } catch (NumberFormatException e) {
-                throw new IOException(
-                        "line " + (i + 1) + " of " + file + " should be TOPIC PARTITION OFFSET: " + line, e);
+                add(targets, line);
+            } catch (IllegalArgumentException e) {
+                throw new IOException("line " + number + " of " + file + ": " + e.getMessage(), e);
             }
         }
-        return targets;
+        return List.copyOf(targets.values());
+    }
+
+    private static void add(Map<String, SeekTarget> targets, String line) {
+        List<String> words = Splitter.on(CharMatcher.whitespace())
+                .omitEmptyStrings()
+                .limit(4)
+                .splitToList(line);
+        if (words.size() != 3) {
+            throw new IllegalArgumentException(
+                    "write TOPIC PARTITION OFFSET with spaces between them, not " + Ascii.truncate(line, 100, "..."));
+        }
+        int partition = (int) Numbers.whole(words.get(1), 0, Integer.MAX_VALUE);
+        SeekTarget target = new SeekTarget(
+                words.get(0), partition, Position.offset(Numbers.whole(words.get(2), 0, Long.MAX_VALUE)));
+        String name = words.get(0) + "/" + partition;
+        SeekTarget before = targets.put(name, target);
+        if (before != null && !before.equals(target)) {
+            throw new IllegalArgumentException("an earlier line has another offset for " + name);
+        }
     }
 }

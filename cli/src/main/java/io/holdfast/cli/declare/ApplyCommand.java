@@ -7,9 +7,9 @@ import io.holdfast.cli.declare.DeclaredChanges.ImpossibleChangeException;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.node.config.YamlFile;
+import io.holdfast.text.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -45,8 +45,8 @@ public final class ApplyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         String yaml = file.equals(STDIN)
-                ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
-                : Files.readString(Path.of(file));
+                ? TextFile.read(System.in, "the input", YamlFile.MEBIBYTES_MAX)
+                : TextFile.read(Path.of(file), YamlFile.MEBIBYTES_MAX);
         ClusterFile wanted = ClusterFile.parse(yaml, file.equals(STDIN) ? "the input" : file);
         int failed = 0;
         try (HoldfastClient client = connect.connect()) {

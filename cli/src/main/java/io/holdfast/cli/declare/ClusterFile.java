@@ -1,6 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.YamlFile;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -42,7 +42,6 @@ record ClusterFile(
 
     private static YAMLMapper mapper() {
         return new YAMLMapper(YAMLFactory.builder()
-                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
                 .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
                 .enable(YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
@@ -50,21 +49,20 @@ record ClusterFile(
     }
 
     /**
+     * Reads all documents of the text.
+     *
      * @param name of the file, for error messages
-     * @throws ConfigException if the text is not YAML, or has unknown sections
+     * @throws ConfigException if the text is not YAML, has unknown sections, or describes a topic or group twice
      */
     static ClusterFile parse(String yaml, String name) {
-        JsonNode root;
-        try {
-            root = mapper().readTree(yaml);
-        } catch (IOException e) {
-            throw new ConfigException(name + " is not valid YAML: " + e.getMessage());
-        }
         ClusterFile file = new ClusterFile(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
-        if (root == null || root.isMissingNode() || root.isNull()) {
-            return file;
-        }
-        ObjectNode sections = object(root, name);
+        YamlFile.documents(yaml, name).forEach(document -> file.add(document, name));
+        file.topics.forEach((topic, settings) -> file.queueGroups.put(
+                topic, named(settings.remove(QUEUE_GROUPS), name + ": " + topic + ": " + QUEUE_GROUPS)));
+        return file;
+    }
+
+    private void add(ObjectNode sections, String name) {
         Set<String> known = Set.of(TOPICS, CONSUMER_GROUPS);
         sections.fieldNames().forEachRemaining(section -> {
             if (!known.contains(section)) {
@@ -72,11 +70,16 @@ record ClusterFile(
                         name + ": there is no section '" + section + "'; there are " + TOPICS + ", " + CONSUMER_GROUPS);
             }
         });
-        file.topics.putAll(named(sections.get(TOPICS), name + ": " + TOPICS));
-        file.consumerGroups.putAll(named(sections.get(CONSUMER_GROUPS), name + ": " + CONSUMER_GROUPS));
-        file.topics.forEach((topic, settings) -> file.queueGroups.put(
-                topic, named(settings.remove(QUEUE_GROUPS), name + ": " + topic + ": " + QUEUE_GROUPS)));
-        return file;
+        addOnce(topics, sections.get(TOPICS), name + ": " + TOPICS);
+        addOnce(consumerGroups, sections.get(CONSUMER_GROUPS), name + ": " + CONSUMER_GROUPS);
+    }
+
+    private static void addOnce(Map<String, ObjectNode> all, @Nullable JsonNode section, String where) {
+        named(section, where).forEach((name, settings) -> {
+            if (all.put(name, settings) != null) {
+                throw new ConfigException(where + ": '" + name + "' is in two documents: write it only once");
+            }
+        });
     }
 
     private static Map<String, ObjectNode> named(@Nullable JsonNode section, String where) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Positions;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
+import io.holdfast.node.config.Choices;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.Numbers;
 import io.holdfast.node.config.Units;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -107,24 +109,29 @@ public final class ConfigText {
         if (!node.isValueNode()) {
             throw new ConfigException(place + ": expected a single value");
         }
-        String text = node.asText().trim();
         Class<?> type = component.getType();
+        if (node.isNull()) {
+            throw new ConfigException(place + " has no value: "
+                    + (type.isRecord()
+                            ? "write {} for its default settings, or none"
+                            : "write one, or remove the line"));
+        }
+        String text = node.asText().trim();
+        boolean isNone = text.equalsIgnoreCase(NONE);
         try {
             if (type == boolean.class) {
-                return bool(text);
+                return Choices.isTrue(text);
             }
             if (type == int.class) {
-                return Integer.parseInt(text);
+                return (int) Numbers.whole(text, 0, Integer.MAX_VALUE);
             }
             if (type == long.class) {
-                return text.equals(NONE) ? 0 : isSize(component) ? Units.bytes(text) : Long.parseLong(text);
+                return isNone ? 0 : isSize(component) ? Units.bytes(text) : Numbers.whole(text, 0, Long.MAX_VALUE);
             }
             if (type.isEnum()) {
-                return choice(type, text);
+                return Choices.of(text, type);
             }
-            return text.equals(NONE) ? null : object(type, text);
-        } catch (NumberFormatException e) {
-            throw new ConfigException(place + ": '" + text + "' is not a whole number");
+            return isNone ? null : object(type, text);
         } catch (IllegalArgumentException | TypeConversionException e) {
             throw new ConfigException(place + ": " + e.getMessage());
         }
@@ -132,7 +139,7 @@ public final class ConfigText {
 
     /** A mapping replaces the whole earlier one. */
     private static Map<String, String> texts(JsonNode node, String place) {
-        if (!node.isObject() && !node.asText().equals(NONE)) {
+        if (!node.isObject() && !node.asText().equalsIgnoreCase(NONE)) {
             throw new ConfigException(place + ": write NAME: VALUE below it, one per line, or none");
         }
         Map<String, String> texts = new LinkedHashMap<>();
@@ -145,25 +152,8 @@ public final class ConfigText {
         return texts;
     }
 
-    private static boolean bool(String text) {
-        if (!text.equals("true") && !text.equals("false")) {
-            throw new IllegalArgumentException("'" + text + "' is neither true nor false");
-        }
-        return text.equals("true");
-    }
-
     private static boolean isSize(RecordComponent component) {
         return component.getName().endsWith("Bytes") || component.getName().endsWith("BytesPerSecond");
-    }
-
-    private static Object choice(Class<?> type, String text) {
-        return Arrays.stream(type.getEnumConstants())
-                .filter(value -> name(value).equals(text))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not one of "
-                        + Arrays.stream(type.getEnumConstants())
-                                .map(ConfigText::name)
-                                .collect(Collectors.joining(", "))));
     }
 
     private static Object object(Class<?> type, String text) {

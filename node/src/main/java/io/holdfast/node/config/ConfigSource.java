@@ -1,10 +1,5 @@
 package io.holdfast.node.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +28,7 @@ public final class ConfigSource {
     public static NodeConfig load(@Nullable Path file, Map<String, String> environment, List<String> flags) {
         Map<Setting, String> values = Setting.defaults();
         if (file != null) {
-            addFile(values, file);
+            SettingsFile.read(file).forEach((key, value) -> put(values, key, value, file.toString()));
         }
         addEnvironment(values, environment);
         for (String flag : flags) {
@@ -63,37 +58,6 @@ public final class ConfigSource {
     /** The names of all settings as environment variables. */
     public static Set<String> environmentNames() {
         return Arrays.stream(Setting.values()).map(Setting::environmentName).collect(Collectors.toSet());
-    }
-
-    private static void addFile(Map<Setting, String> values, Path file) {
-        if (!Files.isReadable(file)) {
-            throw new ConfigException("cannot read the configuration file " + file);
-        }
-        try {
-            JsonNode root = new YAMLMapper(new YAMLFactory()).readTree(file.toFile());
-            if (root != null && !root.isMissingNode() && !root.isNull()) {
-                flatten(values, "", root, file.toString());
-            }
-        } catch (IOException e) {
-            throw new ConfigException(file + " is not valid YAML: " + e.getMessage());
-        }
-    }
-
-    private static void flatten(Map<Setting, String> values, String path, JsonNode node, String where) {
-        if (node.isObject()) {
-            node.properties()
-                    .forEach(entry -> flatten(
-                            values,
-                            path.isEmpty() ? entry.getKey() : path + "." + entry.getKey(),
-                            entry.getValue(),
-                            where));
-        } else if (node.isArray()) {
-            List<String> items = new ArrayList<>();
-            node.forEach(item -> items.add(item.asText()));
-            put(values, path, String.join(",", items), where);
-        } else {
-            put(values, path, node.isNull() ? "" : node.asText(), where);
-        }
     }
 
     private static void addEnvironment(Map<Setting, String> values, Map<String, String> environment) {

@@ -137,7 +137,7 @@ public record NodeConfig(
         int kafkaPort = read.integer(Setting.LISTEN_KAFKA_PORT, 0, 65535);
         return new NodeConfig(
                 nodeId,
-                Path.of(read.text(Setting.NODE_DATA_DIR)),
+                dataDirectory(read),
                 host,
                 read.text(Setting.NODE_RACK),
                 bindHost.isEmpty() ? host : bindHost,
@@ -151,7 +151,7 @@ public record NodeConfig(
                 read.integer(Setting.LISTEN_NODE_PORT, 1, 65535),
                 kafkaPort,
                 Advertised.of(read, host, apiPort, kafkaPort),
-                read.text(Setting.KAFKA_CREATE_TOPICS).equals("true"),
+                read.isTrue(Setting.KAFKA_CREATE_TOPICS),
                 read.integer(Setting.KAFKA_PARTITIONS, 1, 10_000),
                 initial,
                 read.duration(Setting.CLUSTER_FORM_AFTER),
@@ -159,7 +159,7 @@ public record NodeConfig(
                 read.size(Setting.CLUSTER_COPY_RATE, 1 << 20, Integer.MAX_VALUE),
                 raft,
                 read.duration(Setting.RAFT_CHECKPOINT_INTERVAL),
-                engine(read.text(Setting.PARTITIONS_ENGINE)),
+                engine(read),
                 read.size(Setting.PARTITIONS_JOURNAL_SIZE, 64 << 10, Integer.MAX_VALUE),
                 read.duration(Setting.PARTITIONS_HIBERNATE_AFTER),
                 openMax(read.integer(Setting.PARTITIONS_OPEN_MAX, 0, 1 << 20), batchBytes),
@@ -190,23 +190,26 @@ public record NodeConfig(
                 Map.copyOf(values));
     }
 
-    private static PartitionEngine engine(String name) {
-        return switch (name) {
-            case "ratis" -> PartitionEngine.PARTITION_ENGINE_RATIS;
-            case "shared" -> PartitionEngine.PARTITION_ENGINE_SHARED;
-            default -> throw new ConfigException("partitions.engine must be ratis or shared, not '" + name + "'");
-        };
+    private static Path dataDirectory(SettingValues read) {
+        String folder = read.text(Setting.NODE_DATA_DIR);
+        if (folder.isEmpty()) {
+            throw new ConfigException("node.data-dir is empty: name a directory, or . for the current one");
+        }
+        return Path.of(folder);
+    }
+
+    private static PartitionEngine engine(SettingValues read) {
+        return read.choice(Setting.PARTITIONS_ENGINE, "ratis", "shared").equals("ratis")
+                ? PartitionEngine.PARTITION_ENGINE_RATIS
+                : PartitionEngine.PARTITION_ENGINE_SHARED;
     }
 
     private static Security security(SettingValues read, String bindHost) {
         String mode = read.text(Setting.SECURITY);
         String certificates = read.text(Setting.SECURITY_CERTIFICATES);
-        String plaintext = read.text(Setting.SECURITY_PLAINTEXT);
-        if (!mode.isEmpty() && !mode.equals("insecure")) {
+        String plaintext = read.choice(Setting.SECURITY_PLAINTEXT, "refuse", "accept");
+        if (!mode.isEmpty() && !mode.equalsIgnoreCase("insecure")) {
             throw new ConfigException("security: the only value is 'insecure', not '" + mode + "'");
-        }
-        if (!plaintext.equals("refuse") && !plaintext.equals("accept")) {
-            throw new ConfigException("security.plaintext must be refuse or accept, not '" + plaintext + "'");
         }
         if (!certificates.isEmpty()) {
             if (!mode.isEmpty()) {

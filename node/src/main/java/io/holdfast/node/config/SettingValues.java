@@ -1,6 +1,7 @@
 package io.holdfast.node.config;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +17,16 @@ record SettingValues(Map<Setting, String> values) {
     }
 
     int integer(Setting setting, int min, int max) {
-        return parse(setting, text -> {
-            long n = Long.parseLong(text);
-            if (n < min || n > max) {
-                throw new IllegalArgumentException("must be " + min + " to " + max + ", not " + n);
-            }
-            return (int) n;
-        });
+        return parse(setting, text -> (int) Numbers.whole(text, min, max));
+    }
+
+    boolean isTrue(Setting setting) {
+        return parse(setting, Choices::isTrue);
+    }
+
+    /** One of the names, whatever its letter case in the setting. */
+    String choice(Setting setting, String... names) {
+        return parse(setting, text -> Choices.of(text, List.of(names), name -> name));
     }
 
     Duration duration(Setting setting) {
@@ -46,8 +50,6 @@ record SettingValues(Map<Setting, String> values) {
     private <T> T parse(Setting setting, Function<String, T> parser) {
         try {
             return parser.apply(text(setting));
-        } catch (NumberFormatException e) {
-            throw new ConfigException(setting.key() + ": '" + text(setting) + "' is not a number");
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new ConfigException(setting.key() + ": " + message(e));
         }

@@ -3,6 +3,7 @@ package io.holdfast.node.security;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.nimbusds.jose.jwk.JWKSet;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.text.TextFile;
 import io.holdfast.v1.ErrorReason;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class ProviderKeys implements Closeable {
     private static final long REFRESH_SECONDS = 60;
     private static final int FETCH_MS = 5_000;
     private static final int BYTES_MAX = 1 << 20;
+    private static final int FILE_MEBIBYTES_MAX = 4;
     /** The thread of the caller also serves other connections. */
     private static final Duration WAIT = Duration.ofMillis(250);
 
@@ -57,7 +59,7 @@ final class ProviderKeys implements Closeable {
         try {
             keys = from.startsWith("https://")
                     ? JWKSet.load(URI.create(from).toURL(), FETCH_MS, FETCH_MS, BYTES_MAX)
-                    : JWKSet.load(Path.of(from).toFile());
+                    : JWKSet.parse(TextFile.read(Path.of(from), FILE_MEBIBYTES_MAX));
         } catch (IOException | ParseException | RuntimeException e) {
             LOG.warn("the node keeps {} old keys for tokens: cannot read {}: {}", keys.size(), from, e.toString());
         }

@@ -174,12 +174,63 @@ class ConfigSourceTest {
                 .hasMessageContaining("raft.election-timeout-min")
                 .hasMessageContaining("200ms");
         assertThatThrownBy(() -> load("limits.batch-size=2 elephants")).hasMessageContaining("limits.batch-size");
-        assertThatThrownBy(() -> load("node.id=0")).hasMessageContaining("node.id: must be 1 to");
-        assertThatThrownBy(() -> load("partitions.engine=Raft")).hasMessageContaining("ratis or shared");
-        assertThatThrownBy(() -> load("listen.api-port=x")).hasMessageContaining("'x' is not a number");
+        assertThatThrownBy(() -> load("node.id=0"))
+                .hasMessageContaining("node.id: '0' is not a whole number from 1 to");
+        assertThatThrownBy(() -> load("partitions.engine=Raft")).hasMessageContaining("ratis, shared");
+        assertThatThrownBy(() -> load("listen.api-port=x")).hasMessageContaining("'x' is not a whole number");
         assertThatThrownBy(() -> load("cluster.initial-nodes=1@a:1,1@b:2")).hasMessageContaining("id@host:port");
         assertThatThrownBy(() -> load("limits.record-size=2MiB"))
                 .hasMessageContaining("limits.record-size must be below");
+    }
+
+    @Test
+    void shouldReadAFileAsWrittenHoweverItWasSaved() throws Exception {
+        String yaml = """
+                ---
+                node:
+                  id: 010
+                  rack: &name no
+                  data-dir: *name
+
+                limits:
+                  # batch-size: 4MiB
+                security:
+                  tokens:
+                    # keys: keys.json
+                ---
+                kafka: {create-topics: Yes, partitions: 1_000}
+                partitions.engine: Shared
+                ---
+                """;
+        for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+            Path file = Files.write(
+                    folder.resolve("saved.yaml"), ("\uFEFF" + yaml.replace("\n", "\r\n")).getBytes(encoding));
+
+            NodeConfig config = ConfigSource.load(file, Map.of(), List.of());
+
+            assertThat(config.nodeId()).isEqualTo(10);
+            assertThat(config.rack()).isEqualTo("no");
+            assertThat(config.values()).containsEntry(Setting.NODE_DATA_DIR, "no");
+            assertThat(config.kafkaCreatesTopics()).isTrue();
+            assertThat(config.kafkaPartitions()).isEqualTo(1000);
+            assertThat(config.partitionEngine()).isEqualTo(PartitionEngine.PARTITION_ENGINE_SHARED);
+        }
+    }
+
+    @Test
+    void shouldRefuseAFileThatItWouldReadOnlyInPart() {
+        Map.of(
+                        "node:\n  id: 2\nnode:\n  rack: a\n", "line 3: 'node' is already in line 1",
+                        "node.id: 2\nnode: {id: 3}", "node.id is set twice",
+                        "node.id: 2\n---\nnode.id: 3", "node.id is set twice",
+                        "node:\n  id:2", "node is a section",
+                        "nod:\n", "unknown setting 'nod'",
+                        "node:\n  data-dir:\n", "node.data-dir is empty",
+                        "listen.http-hosts: [a: 1]", "single value",
+                        "kafka.create-topics: ture", "neither true nor false")
+                .forEach((yaml, cause) -> assertThatThrownBy(() -> ConfigSource.load(write(yaml), Map.of(), List.of()))
+                        .isInstanceOf(ConfigException.class)
+                        .hasMessageContaining(cause));
     }
 
     private static NodeConfig load(String flag) {

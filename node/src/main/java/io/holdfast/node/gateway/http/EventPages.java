@@ -77,14 +77,16 @@ final class EventPages {
                 new MessageJson(RecordFormat.of(head.query().getOrDefault(RecordFormat.PARAMETER, List.of())));
         Set<Integer> chosen = partitions(head.query().getOrDefault(PARTITIONS, List.of()));
         String after = after(head);
+        TypedValues typed = TypedValues.of(head);
         return operations
                 .unary(TopicServiceGrpc.getGetTopicMethod())
                 .run(context, GetTopicRequest.newBuilder().setName(name).build())
                 .thenCompose(found -> after.isEmpty()
-                        ? start(context, found.getTopic(), chosen, parameter(head, FROM, "latest"))
+                        ? start(context, found.getTopic(), chosen, parameter(head, FROM, "latest"), typed)
                         : CompletableFuture.completedFuture(resume(found.getTopic(), after)))
                 .thenApply(positions -> Answer.events(stream ->
-                        new TopicFollow(node, operations, context, name, positions, chosen, json, stream).start()));
+                        new TopicFollow(node, operations, context, name, positions, chosen, json, stream).start()))
+                .thenApply(typed::withZone);
     }
 
     private static Set<Integer> partitions(List<String> parameter) {
@@ -108,14 +110,16 @@ final class EventPages {
         return positions;
     }
 
-    private CompletableFuture<Positions> start(RequestContext context, Topic topic, Set<Integer> chosen, String from) {
+    private CompletableFuture<Positions> start(
+            RequestContext context, Topic topic, Set<Integer> chosen, String from, TypedValues typed) {
         List<Integer> partitions = chosen.isEmpty()
                 ? IntStream.range(0, topic.getConfig().getPartitions()).boxed().toList()
                 : List.copyOf(chosen);
         TopicFollow.checkCount(partitions.size());
         RequestJson request = RequestJson.empty(LookupOffsetsRequest.getDescriptor());
         request.set("at", List.of(from));
-        LookupOffsetsRequest.Builder lookup = request.build(LookupOffsetsRequest.getDefaultInstance()).toBuilder();
+        LookupOffsetsRequest.Builder lookup =
+                request.build(LookupOffsetsRequest.getDefaultInstance(), typed).toBuilder();
         partitions.forEach(partition -> lookup.addPartitions(TopicPartition.newBuilder()
                 .setTopic(topic.getName())
                 .setTopicId(topic.getTopicId())

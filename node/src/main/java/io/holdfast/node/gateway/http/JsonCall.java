@@ -61,11 +61,12 @@ final class JsonCall<Q, R> {
         if (route.method().equals(HttpMethod.PATCH)) {
             request.maskFields();
         }
-        return run(context, request.build(prototype)).thenApply(response -> {
+        TypedValues typed = TypedValues.of(head);
+        return run(context, request.build(prototype, typed)).thenApply(response -> {
             if (isPlain) {
                 PlainRecord.checkStored(response);
             }
-            return Answer.json(json.bytes(response));
+            return typed.withZone(Answer.json(json.bytes(response)));
         });
     }
 

@@ -26,7 +26,7 @@ final class OpenApi {
             Timestamp.getDescriptor(),
             "A time such as 2026-01-31T12:00:00Z.",
             Duration.getDescriptor(),
-            "Seconds, such as 3.5s.",
+            "Seconds, such as 3.5s. Requests can use other units, such as 7d.",
             FieldMask.getDescriptor(),
             "Names of fields, separated by commas.");
 

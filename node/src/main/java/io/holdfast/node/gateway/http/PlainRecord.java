@@ -3,20 +3,13 @@ package io.holdfast.node.gateway.http;
 import com.google.common.base.Ascii;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.util.Durations;
-import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.Record;
-import java.text.ParseException;
-import java.util.List;
 
 /** A record whose value is the body of a request as it is. Its other fields are parameters of the request. */
 final class PlainRecord {
-    /** Instead of the time of delivery: how long from now. */
-    private static final String DELAY = "delay";
-
     private static final String VALUE = "value";
 
     private PlainRecord() {}
@@ -46,14 +39,17 @@ final class PlainRecord {
 
     /** Whether a parameter belongs to the record, and not to the request. */
     static boolean hasParameter(String name) {
-        return name.equals(DELAY) || (!name.equals(VALUE) && RequestJson.has(Record.getDescriptor(), name));
+        return name.equals(TypedValues.DELAY) || (!name.equals(VALUE) && RequestJson.has(Record.getDescriptor(), name));
     }
 
     static RequestJson request(RequestHead head, byte[] value) {
         RequestJson record = RequestJson.empty(Record.getDescriptor());
         head.query().forEach((name, values) -> {
-            if (name.equals(DELAY)) {
-                record.set("deliver_at", List.of(later(values.get(0))));
+            if (name.equals(TypedValues.DELAY)) {
+                if (values.size() > 1) {
+                    throw Refusal.invalid("set " + name + " only once");
+                }
+                record.setText(name, values.get(0));
             } else if (hasParameter(name)) {
                 record.set(name, values);
             }
@@ -62,15 +58,6 @@ final class PlainRecord {
         RequestJson request = RequestJson.empty(PublishRequest.getDescriptor());
         request.add("records", record);
         return request;
-    }
-
-    private static String later(String delay) {
-        try {
-            return Timestamps.toString(
-                    Timestamps.add(Timestamps.fromMillis(System.currentTimeMillis()), Durations.parse(delay)));
-        } catch (ParseException | IllegalArgumentException e) {
-            throw Refusal.invalid("set delay to a number of seconds, such as 90s");
-        }
     }
 
     /** @throws Refusal if the record was not stored */

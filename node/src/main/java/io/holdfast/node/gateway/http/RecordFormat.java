@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.http;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.config.Choices;
 import java.util.List;
 
 /** How an answer shows the keys and values of records. Bytes that do not fit the format are shown in Base64. */
@@ -17,11 +18,10 @@ enum RecordFormat {
     /** @throws Refusal if there is no such format */
     static RecordFormat of(List<String> parameter) {
         String name = parameter.isEmpty() ? "text" : parameter.get(parameter.size() - 1);
-        return switch (name) {
-            case "text" -> TEXT;
-            case "json" -> JSON;
-            case "base64" -> BASE64;
-            default -> throw Refusal.invalid("set format to text, json or base64");
-        };
+        try {
+            return Choices.of(name, RecordFormat.class);
+        } catch (IllegalArgumentException e) {
+            throw Refusal.invalid("set format to text, json or base64");
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.record.LogRecord;
 import io.holdfast.v1.Record;
+import java.time.Instant;
 
 /** Reads a record in the JSON of the HTTP API, for the command line. */
 public final class RecordJson {
@@ -31,7 +32,8 @@ public final class RecordJson {
         } catch (JsonProcessingException e) {
             throw Refusal.invalid("correct the record: " + e.getOriginalMessage());
         }
-        Record record = RequestJson.ofBody(Record.getDescriptor(), "*", body).build(Record.getDefaultInstance());
+        Record record = RequestJson.ofBody(Record.getDescriptor(), "*", body)
+                .build(Record.getDefaultInstance(), new TypedValues("", Instant.now()));
         return RecordConversion.toLog(record, System.currentTimeMillis());
     }
 }

@@ -19,7 +19,6 @@ import com.google.common.base.Splitter;
 import com.google.common.io.BaseEncoding;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -27,7 +26,6 @@ import com.google.protobuf.util.JsonFormat;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
-import io.holdfast.v1.Start;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -37,8 +35,8 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Builds the request of a call from the parts of an HTTP request. The JSON is that of Protobuf, with these additions: names of enum values
- * can omit their prefix; keys and values of records are text or JSON instead of Base64; and a start is a word, an offset or a time.
+ * Builds the request of a call from the parts of an HTTP request. The JSON is that of Protobuf, with these additions: keys and values
+ * of records are text or JSON instead of Base64, and other values can have the forms of {@link TypedValues}.
  */
 final class RequestJson {
     private static final int DEPTH_MAX = 100;
@@ -107,7 +105,8 @@ final class RequestJson {
                                     + e.getLocation().getColumnNr())
                     + ": " + shortened(e.getOriginalMessage().replaceFirst(" \\(start marker .*", "")));
         } catch (IOException e) {
-            throw new IllegalStateException("cannot read a request in memory", e);
+            throw Refusal.invalid(
+                    "send the JSON of the request in UTF-8: " + shortened(String.valueOf(e.getMessage())));
         }
     }
 
@@ -181,6 +180,10 @@ final class RequestJson {
         root.put(field, value);
     }
 
+    void setText(String field, String value) {
+        root.put(field, value);
+    }
+
     /** Adds a message to a list. */
     void add(String field, RequestJson message) {
         root.withArray(field).add(message.root);
@@ -200,7 +203,8 @@ final class RequestJson {
      * @throws Refusal if a field is unknown or invalid
      */
     @SuppressWarnings("unchecked")
-    <Q extends Message> Q build(Q prototype) {
+    <Q extends Message> Q build(Q prototype, TypedValues values) {
+        values.convert(type, root);
         Message.Builder builder = prototype.newBuilderForType();
         try {
             JsonFormat.parser().merge(root.toString(), builder);
@@ -222,6 +226,8 @@ final class RequestJson {
                 message.set(name, entry.getValue());
             } else if (isOfRecord(field)) {
                 set(message, field.getJsonName(), value(field, entry.getValue()));
+            } else if (message.has(field.getJsonName())) {
+                throw Refusal.invalid("send either " + field.getJsonName() + " or " + field.getName());
             } else if (field.isRepeated() && !field.isMapField() && entry.getValue() instanceof ArrayNode list) {
                 ArrayNode values = message.putArray(field.getJsonName());
                 list.forEach(one -> values.add(value(field, one)));
@@ -271,34 +277,9 @@ final class RequestJson {
         if (isOfRecord(field)) {
             return bytes(given);
         }
-        if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && given.isTextual()) {
-            return enumValue(field.getEnumType(), given);
-        }
         if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE || field.isMapField()) {
             return given;
         }
-        if (field.getMessageType().equals(Start.getDescriptor()) && given.isTextual()) {
-            return start(given.textValue());
-        }
         return given instanceof ObjectNode object ? message(field.getMessageType(), object) : given;
-    }
-
-    private static JsonNode enumValue(EnumDescriptor type, JsonNode given) {
-        String complete = Names.prefix(type) + given.textValue();
-        return type.findValueByName(complete) == null
-                ? given
-                : JSON.getNodeFactory().textNode(complete);
-    }
-
-    /** @param text {@code earliest}, {@code latest}, a time, or an offset such as {@code 100} or {@code @100} */
-    private static ObjectNode start(String text) {
-        ObjectNode start = JSON.createObjectNode();
-        if (text.equals("earliest") || text.equals("latest")) {
-            return start.put(text, true);
-        }
-        String offset = text.startsWith("@") ? text.substring(1) : text;
-        return CharMatcher.inRange('0', '9').matchesAllOf(offset)
-                ? start.put("offset", offset)
-                : start.put("time", text);
     }
 }

@@ -19,6 +19,7 @@ import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.UpdateTopicRequest;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonTest {
     private static <Q extends Message> Q parse(Q type, String json) {
         return RequestJson.ofBody(type.getDescriptorForType(), "*", json.getBytes(UTF_8))
-                .build(type);
+                .build(type, typed());
+    }
+
+    private static TypedValues typed() {
+        return new TypedValues("", Instant.parse("2026-12-26T12:00:00Z"));
     }
 
     private static Record record(String json) {
@@ -100,6 +105,35 @@ class JsonTest {
                         .getValue()
                         .toStringUtf8())
                 .isEqualTo("b");
+    }
+
+    @Test
+    void shouldReadValuesAsPeopleTypeThem() {
+        CreateTopicRequest type = CreateTopicRequest.getDefaultInstance();
+        assertThat(parse(type, """
+                {"config": {"retainFor": "7 days", "retainBytes": "10MB", "settled": "Work-Queue", "rejectWhenFull": "True"}}""")).isEqualTo(parse(type, """
+                {"config": {"retainFor": "604800s", "retainBytes": 1e7, "settled": "WORK_QUEUE", "rejectWhenFull": true}}"""));
+        assertThat(record("{\"delay\":\"1h30m\"}")).isEqualTo(record("{\"deliverAt\":\"2026-12-26 13:30\"}"));
+        ReadRequest read = ReadRequest.getDefaultInstance();
+        assertThat(parse(read, "{\"start\":\"12h\"}")).isEqualTo(parse(read, "{\"start\":\"2026-12-26\"}"));
+        assertThatThrownBy(() -> parse(type, "{\"config\":{\"retainFor\":\"6M\"}}"))
+                .hasMessageContaining("correct retainFor: '6M' is ambiguous");
+        assertThatThrownBy(() -> parse(type, "{\"config\":{\"retainFor\":\"1s\",\"retain_for\":\"2s\"}}"))
+                .hasMessageContaining("either retainFor or retain_for");
+        assertThatThrownBy(() -> record("{\"deliverAt\":\"2026-02-30T00:00:00Z\"}"))
+                .hasMessageContaining("correct deliverAt");
+    }
+
+    @Test
+    void shouldUseTheZoneOfTheRequestAndSaySo() {
+        TypedValues berlin = new TypedValues("Europe/Berlin", Instant.EPOCH);
+        RequestJson request = RequestJson.empty(ReadRequest.getDescriptor());
+        request.set("start", List.of("1970-01-01 02:00"));
+
+        ReadRequest read = request.build(ReadRequest.getDefaultInstance(), berlin);
+
+        assertThat(read.getStart().getTime().getSeconds()).isEqualTo(3600);
+        assertThat(berlin.withZone(Answer.text(200, "")).headers()).containsEntry("Time-Zone", "Europe/Berlin");
     }
 
     @Test
@@ -179,7 +213,7 @@ class JsonTest {
         request.set("partition.partition", List.of("3"));
         request.set("start", List.of("latest"));
         request.set("recordsMax", List.of("7"));
-        ReadRequest read = request.build(ReadRequest.getDefaultInstance());
+        ReadRequest read = request.build(ReadRequest.getDefaultInstance(), typed());
         assertThat(read.getPartition().getTopic()).isEqualTo("orders");
         assertThat(read.getPartition().getPartition()).isEqualTo(3);
         assertThat(read.getPartition().getTopicId()).isEqualTo(5);
@@ -189,7 +223,7 @@ class JsonTest {
         assertThatThrownBy(() -> request.set("partition.topicId", List.of("6"))).hasMessageContaining("topicId");
         assertThatThrownBy(() -> request.set("partition.name.x", List.of("6"))).isInstanceOf(Refusal.class);
         request.set("bytesMax", List.of("1", "2"));
-        assertThatThrownBy(() -> request.build(ReadRequest.getDefaultInstance()))
+        assertThatThrownBy(() -> request.build(ReadRequest.getDefaultInstance(), typed()))
                 .isInstanceOf(Refusal.class);
     }
 
@@ -200,7 +234,7 @@ class JsonTest {
                 "config",
                 "{\"retain_for\":\"60s\",\"retainBytes\":null}".getBytes(UTF_8));
         request.maskFields();
-        UpdateTopicRequest update = request.build(UpdateTopicRequest.getDefaultInstance());
+        UpdateTopicRequest update = request.build(UpdateTopicRequest.getDefaultInstance(), typed());
         assertThat(update.getUpdateMask().getPathsList()).containsExactly("retain_for", "retain_bytes");
         assertThat(update.getConfig().getRetainFor().getSeconds()).isEqualTo(60);
     }

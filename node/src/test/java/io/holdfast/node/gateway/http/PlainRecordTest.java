@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,8 +31,9 @@ class PlainRecordTest {
     }
 
     private static Record record(String query, byte[] body) {
-        return PlainRecord.request(head(query, "text/plain"), body)
-                .build(PublishRequest.getDefaultInstance())
+        RequestHead head = head(query, "text/plain");
+        return PlainRecord.request(head, body)
+                .build(PublishRequest.getDefaultInstance(), TypedValues.of(head))
                 .getRecords(0);
     }
 
@@ -55,6 +57,15 @@ class PlainRecordTest {
         assertThat(record.getPriority()).isEqualTo(9);
         assertThat(record.getTtl().getSeconds()).isEqualTo(5);
         assertThat(record("", new byte[0]).hasValue()).isTrue();
+    }
+
+    @Test
+    void shouldReadTheAddressAsUtf8() {
+        String asSent = new String("?key=m\u00fcller \u00e0".replace(' ', '+').getBytes(UTF_8), ISO_8859_1);
+        assertThat(record(asSent, new byte[1]).getKey().toStringUtf8()).isEqualTo("m\u00fcller \u00e0");
+        for (String latin1 : List.of("?key=m\u00fcller", "?key=m%FCller")) {
+            assertThatThrownBy(() -> record(latin1, new byte[1])).hasMessageContaining("not UTF-8");
+        }
     }
 
     @Test
