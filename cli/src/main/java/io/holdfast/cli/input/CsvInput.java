@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
-import com.google.common.base.Utf8;
 import io.holdfast.cli.input.CsvRows.Row;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.text.TextEncoding;
@@ -110,10 +109,7 @@ public final class CsvInput implements RecordInput {
         return row.cells().stream()
                 .map(cell -> {
                     byte[] bytes = cell.getBytes(ISO_8859_1);
-                    if (!Utf8.isWellFormed(bytes) || cell.indexOf('\0') >= 0) {
-                        throw new IllegalArgumentException(
-                                "save the input as CSV in UTF-8: the line has another encoding, such as Windows-1252");
-                    }
+                    InputLines.checkText(bytes);
                     return new String(bytes, UTF_8);
                 })
                 .toList();

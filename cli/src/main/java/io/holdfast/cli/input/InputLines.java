@@ -1,5 +1,6 @@
 package io.holdfast.cli.input;
 
+import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,6 +88,27 @@ final class InputLines {
             until--;
         }
         return until - from == line.length ? line : Arrays.copyOfRange(line, from, until);
+    }
+
+    static boolean isBlank(byte[] text) {
+        for (byte one : text) {
+            if (one != ' ' && one != '\t') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** @throws IllegalArgumentException if the bytes are not text in UTF-8 */
+    static void checkText(byte[] bytes) {
+        if (!Utf8.isWellFormed(bytes)) {
+            throw new IllegalArgumentException(
+                    "save the input as UTF-8: the line has another encoding, such as Windows-1252");
+        }
+        if (Bytes.contains(bytes, (byte) 0)) {
+            throw new IllegalArgumentException(
+                    "save the input as UTF-8: the line has a zero byte, so it is binary or in UTF-16");
+        }
     }
 
     /** The size of the byte order mark of UTF-8 at the start of a line; 0 without one. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import io.holdfast.cli.input.InputLines.Line;
 import io.holdfast.client.ProducerRecord;
@@ -55,26 +54,15 @@ public final class JsonInput implements RecordInput {
                     + ", in JSON lines of at most " + lineBytesMax());
         }
         byte[] text = InputLines.text(bytes);
-        if (isBlank(text)) {
+        if (InputLines.isBlank(text)) {
             return List.of();
         }
         ObjectNode object = parse(text);
         return object.has(RECORDS) ? ofRequest(object) : List.of(record(object, to.partition()));
     }
 
-    private static boolean isBlank(byte[] text) {
-        for (byte one : text) {
-            if (one != ' ' && one != '\t') {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private static ObjectNode parse(byte[] text) {
-        if (!Utf8.isWellFormed(text) || Bytes.contains(text, (byte) 0)) {
-            throw new IllegalArgumentException("save the input as UTF-8: the line has another encoding");
-        }
+        InputLines.checkText(text);
         try {
             return RecordJson.parse(text);
         } catch (Refusal e) {

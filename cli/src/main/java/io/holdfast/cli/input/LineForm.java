@@ -6,6 +6,7 @@ import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import io.holdfast.client.ProducerRecord;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,12 @@ public record LineForm(
     /** Whether a line without a key or an id is not a record. */
     boolean needsParts() {
         return delete || idSeparator != null || (keySeparator != null && key == null);
+    }
+
+    /** A separator can be a space or a tab, so a blank line can have one. */
+    boolean hasSeparator(byte[] line) {
+        return Stream.of(keySeparator, idSeparator)
+                .anyMatch(separator -> separator != null && Bytes.indexOf(line, separator.getBytes(UTF_8)) >= 0);
     }
 
     /** @throws IllegalArgumentException if the line is not a record; the message says why */

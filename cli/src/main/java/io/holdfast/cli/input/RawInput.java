@@ -84,7 +84,7 @@ public final class RawInput implements RecordInput {
         if (bytes == null) {
             throw new IllegalArgumentException(to.tooLarge("the line has " + line.size() + " bytes"));
         }
-        if (form.needsParts() && InputLines.text(bytes).length == 0) {
+        if (form.needsParts() && InputLines.isBlank(InputLines.text(bytes)) && !form.hasSeparator(bytes)) {
             return List.of();
         }
         if (!form.delete()) {

@@ -98,7 +98,7 @@ class RecordInputTest {
 
     @Test
     void shouldReadKeysAsEditorsSaveThem() {
-        assertEachWayToSave(raw(KEYS), "a\nmüller 😀\n", "a=null", "müller 😀=null");
+        assertEachWayToSave(raw(KEYS), "a\n \t\nmüller 😀\n", "a=null", "müller 😀=null");
         assertThat(read(raw(KEYS), "\uFEFFa\r\n\uFEFFb\r\n")).containsExactly("a=null", "b=null");
         assertThat(warnings).isEmpty();
     }
@@ -119,6 +119,7 @@ class RecordInputTest {
                 .containsExactly("line 1: it has no id separator ' '");
         assertThat(read(raw(new LineForm(null, "\\t", null, false)), "a\t1\n").get(0))
                 .contains("--key-separator $'\\t'");
+        assertThat(read(raw(new LineForm(null, "\t", null, false)), " \n\t\n")).containsExactly("=");
         assertThat(read(raw(new LineForm("other", ":", null, false)), "a:1\nb\n"))
                 .containsExactly("a=1", "other=b");
     }
