@@ -23,10 +23,12 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -270,15 +272,10 @@ final class ProduceCommand implements Callable<Integer> {
         String source = file == null ? "the input" : file.toString();
         Destination to =
                 new Destination(topic, partition, () -> Math.min(RECORD_BYTES_MAX, producer.recordBytesMax(topic)));
+        Consumer<String> warnings = warning -> progress.done("warning: " + warning);
         return switch (input) {
-            case raw ->
-                new RawInput(
-                        in,
-                        source,
-                        new LineForm(key, separator, idSeparator, delete),
-                        to,
-                        warning -> progress.done("warning: " + warning));
-            case json -> new JsonInput(in, source, to);
+            case raw -> new RawInput(in, source, new LineForm(key, separator, idSeparator, delete), to, warnings);
+            case json -> new JsonInput(in, source, to, ZoneId.systemDefault(), warnings);
             case csv -> new CsvInput(in, source, csv, key, to);
         };
     }

@@ -46,7 +46,7 @@ public final class ExportCommand implements Callable<Integer> {
             if (!partial) {
                 Visibility.of(client).requireComplete("the export");
             }
-            Output.text(of(client).toYaml());
+            Output.lines(of(client).toYaml().lines().toList());
         }
         return 0;
     }

@@ -13,8 +13,10 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.text.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** JSON lines. A line is a record of the HTTP API, a request with such records, or a {@link PrintedRecord}. */
@@ -29,9 +31,18 @@ public final class JsonInput implements RecordInput {
 
     private final InputLines lines;
     private final Destination to;
+    private final ZoneId zone;
+    private final Consumer<String> warnings;
+    private boolean hasNamedZone;
 
-    /** @param name of the input, for messages */
-    public JsonInput(InputStream in, String name, Destination to) throws IOException {
+    /**
+     * @param name of the input, for messages
+     * @param zone of times that name none
+     */
+    public JsonInput(InputStream in, String name, Destination to, ZoneId zone, Consumer<String> warnings)
+            throws IOException {
+        this.zone = zone;
+        this.warnings = warnings;
         this.to = to;
         lines = new InputLines(TextEncoding.asUtf8(in, name), this::lineBytesMax);
     }
@@ -125,7 +136,7 @@ public final class JsonInput implements RecordInput {
             throw new IllegalArgumentException(to.tooLarge("it has " + characters + " characters"));
         }
         try {
-            LogRecord record = RecordJson.record(object);
+            LogRecord record = RecordJson.record(object, zone, this::nameZone);
             return new ProducerRecord(
                     to.topic(),
                     partition,
@@ -136,6 +147,13 @@ public final class JsonInput implements RecordInput {
         } catch (Refusal e) {
             throw new IllegalArgumentException(
                     String.valueOf(e.getMessage()).replaceFirst("^correct the request", "correct the record"), e);
+        }
+    }
+
+    private void nameZone() {
+        if (!hasNamedZone) {
+            hasNamedZone = true;
+            warnings.accept("times without a zone are read in the time zone " + zone);
         }
     }
 

@@ -269,7 +269,8 @@ public final class QuickstartCommand implements Callable<Integer> {
 
     private void printHowToTalk(LocalCluster cluster) {
         String address = cluster.node(1).address();
-        Output.line("\nThe cluster is still running. Try:");
+        Output.line("");
+        Output.line("The cluster is still running. Try:");
         Output.line("  ./holdfast cluster status -a " + address);
         Output.line("  ./holdfast consume " + TOPIC + " -a " + address + " -n 5 -o json");
         Output.line("  echo hello | ./holdfast produce " + TOPIC + " -a " + address);

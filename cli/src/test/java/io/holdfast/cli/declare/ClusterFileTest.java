@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.TopicConfig;
+import io.holdfast.text.Printable;
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ClusterFileTest {
@@ -51,5 +54,17 @@ class ClusterFileTest {
     private static TopicConfig config(String settings) {
         ClusterFile file = ClusterFile.parse("topics: {t: {" + settings + "}}", "f");
         return ConfigText.merge(file.topics().get("t"), TopicConfig.builder().build(), "t");
+    }
+
+    @Test
+    void shouldReadBackNamesThatWerePrintedWithEscapes() throws Exception {
+        ClusterFile file = ClusterFile.parse("consumer-groups: {plain: {}}", "f");
+        for (String name : List.of("a\u202eb", "a\u001b[2J\nb\t\u0085\u2028", "tag\udb40\udc41")) {
+            file.consumerGroups().put(name, file.consumerGroups().get("plain"));
+        }
+
+        String printed = file.toYaml().lines().map(Printable::of).collect(Collectors.joining("\n"));
+
+        assertThat(ClusterFile.parse(printed, "f").consumerGroups()).isEqualTo(file.consumerGroups());
     }
 }

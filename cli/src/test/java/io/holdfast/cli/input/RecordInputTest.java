@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,8 +38,8 @@ class RecordInputTest {
         return in -> new RawInput(in, "f", form, TO, warnings::add);
     }
 
-    private static Form json() {
-        return in -> new JsonInput(in, "f", TO);
+    private Form json() {
+        return in -> new JsonInput(in, "f", TO, ZoneId.of("Asia/Tokyo"), warnings::add);
     }
 
     private static Form csv(String... options) {
@@ -177,6 +178,18 @@ class RecordInputTest {
                 .asString()
                 .startsWith("line 2: ")
                 .contains(cause);
+    }
+
+    @Test
+    void shouldNameTheZoneOfTimesWithoutOne() {
+        assertThat(read(json(), "{\"deliverAt\":\"1970-01-01T00:00:01Z\",\"ttl\":\"1d\"}"))
+                .containsExactly("null=null holdfast-ttl-ms:86400000 holdfast-deliver-at-ms:1000");
+        assertThat(warnings).isEmpty();
+
+        assertThat(read(json(), "{\"deliverAt\":\"1970-01-01 09:01\"}\n".repeat(2)))
+                .hasSize(2)
+                .containsOnly("null=null holdfast-deliver-at-ms:60000");
+        assertThat(warnings).singleElement().asString().contains("Asia/Tokyo");
     }
 
     @Test

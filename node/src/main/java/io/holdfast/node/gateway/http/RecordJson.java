@@ -8,6 +8,7 @@ import io.holdfast.node.log.RecordConversion;
 import io.holdfast.record.LogRecord;
 import io.holdfast.v1.Record;
 import java.time.Instant;
+import java.time.ZoneId;
 
 /** Reads a record in the JSON of the HTTP API, for the command line. */
 public final class RecordJson {
@@ -23,17 +24,23 @@ public final class RecordJson {
     /**
      * The record as a node stores it.
      *
+     * @param zone of times that name none
+     * @param onZoneUsed runs if the record has such a time
      * @throws Refusal if a field is unknown or invalid
      */
-    public static LogRecord record(ObjectNode object) {
+    public static LogRecord record(ObjectNode object, ZoneId zone, Runnable onZoneUsed) {
         byte[] body;
         try {
             body = JSON.writeValueAsBytes(object);
         } catch (JsonProcessingException e) {
             throw Refusal.invalid("correct the record: " + e.getOriginalMessage());
         }
-        Record record = RequestJson.ofBody(Record.getDescriptor(), "*", body)
-                .build(Record.getDefaultInstance(), new TypedValues("", Instant.now()));
+        TypedValues values = new TypedValues(zone.getId(), Instant.now());
+        Record record =
+                RequestJson.ofBody(Record.getDescriptor(), "*", body).build(Record.getDefaultInstance(), values);
+        if (values.hasSuppliedZone()) {
+            onZoneUsed.run();
+        }
         return RecordConversion.toLog(record, System.currentTimeMillis());
     }
 }

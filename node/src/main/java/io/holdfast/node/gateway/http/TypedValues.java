@@ -55,6 +55,11 @@ final class TypedValues {
         return new TypedValues(head.header(ZONE_HEADER), Instant.now());
     }
 
+    /** Whether a time named no zone. */
+    boolean hasSuppliedZone() {
+        return usedZone != null;
+    }
+
     /** Says in the answer which zone was used, if a time named none. */
     Answer withZone(Answer answer) {
         return usedZone == null ? answer : answer.with(ZONE_HEADER, usedZone.getId());
