@@ -1,8 +1,13 @@
 package io.holdfast.cli.backup;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ScheduledRecord;
-import io.holdfast.client.grpc.RecordMessages;
+import io.holdfast.record.RecordHeader;
+import io.holdfast.v1.Header;
+import io.holdfast.v1.Record;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,11 +26,31 @@ final class ScheduledFile {
                     .setScheduleId(one.id())
                     .setPartition(one.partition())
                     .setDeliverAt(Timestamps.fromMillis(one.deliverAt().toEpochMilli()))
-                    .setRecord(RecordMessages.asStored(one.record()))
+                    .setRecord(encode(one.record()))
                     .build()
                     .writeDelimitedTo(bytes);
         }
         return bytes.toByteArray();
+    }
+
+    private static Record encode(ProducerRecord record) {
+        Instant time = Instant.ofEpochMilli(record.timestampMs()); // in any year, unlike those of Timestamps
+        Record.Builder message = Record.newBuilder()
+                .setEventTime(Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()));
+        byte[] key = record.key();
+        if (key != null) {
+            message.setKey(ByteString.copyFrom(key));
+        }
+        byte[] value = record.value();
+        if (value != null) {
+            message.setValue(ByteString.copyFrom(value));
+        }
+        for (RecordHeader header : record.headers()) {
+            byte[] content = header.value();
+            Header.Builder one = Header.newBuilder().setName(header.name());
+            message.addHeaders(content == null ? one.setNoValue(true) : one.setValue(ByteString.copyFrom(content)));
+        }
+        return message.build();
     }
 
     /** @param count number of records */
@@ -38,8 +63,22 @@ final class ScheduledFile {
                     one.getScheduleId(),
                     one.getPartition(),
                     Instant.ofEpochMilli(Timestamps.toMillis(one.getDeliverAt())),
-                    RecordMessages.fromProto(topic, one.getPartition(), one.getRecord())));
+                    decode(topic, one.getPartition(), one.getRecord())));
         }
         return records;
+    }
+
+    private static ProducerRecord decode(String topic, int partition, Record record) {
+        Timestamp time = record.getEventTime();
+        return new ProducerRecord(
+                topic,
+                partition,
+                record.hasKey() ? record.getKey().toByteArray() : null,
+                record.hasValue() ? record.getValue().toByteArray() : null,
+                record.getHeadersList().stream()
+                        .map(header -> new RecordHeader(
+                                header.getName(), header.getNoValue() ? null : header.getValue().toByteArray()))
+                        .toList(),
+                Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toEpochMilli());
     }
 }

@@ -50,9 +50,8 @@ public final class RecordMessages {
 
     private static List<RecordHeader> headers(Record record) {
         return record.getHeadersList().stream()
-                .map(header -> new RecordHeader(
-                        header.getName(),
-                        header.getNoValue() ? null : header.getValue().toByteArray()))
+                .map(header ->
+                        new RecordHeader(header.getName(), header.getNoValue() ? null : header.getValue().toByteArray()))
                 .toList();
     }
 
@@ -60,24 +59,7 @@ public final class RecordMessages {
         return time.getSeconds() * 1000 + time.getNanos() / 1_000_000;
     }
 
-    /** The record for a request that publishes it. */
     public static Record toProto(ProducerRecord record) {
-        Record.Builder proto = asStored(record).toBuilder();
-        for (int i = proto.getHeadersCount() - 1; i >= 0; i--) {
-            Header header = proto.getHeaders(i);
-            if (header.getName()
-                    .equals(HeaderNames.DELIVER_AT_MS)) { // has a field of its own, which schedules the record
-                long dueMs = Long.parseLong(header.getValue().toString(StandardCharsets.US_ASCII));
-                return proto.removeHeaders(i)
-                        .setDeliverAt(CommonMessages.toProto(Instant.ofEpochMilli(dueMs)))
-                        .build();
-            }
-        }
-        return proto.build();
-    }
-
-    /** The record as a node shows it, with all headers. */
-    public static Record asStored(ProducerRecord record) {
         Record.Builder proto =
                 Record.newBuilder().setEventTime(CommonMessages.toProto(Instant.ofEpochMilli(record.timestampMs())));
         byte[] key = record.key();
@@ -90,8 +72,15 @@ public final class RecordMessages {
         }
         for (RecordHeader header : record.headers()) {
             byte[] bytes = header.value();
-            Header.Builder one = Header.newBuilder().setName(header.name());
-            proto.addHeaders(bytes == null ? one.setNoValue(true) : one.setValue(ByteString.copyFrom(bytes)));
+            ByteString content = bytes == null ? ByteString.EMPTY : ByteString.copyFrom(bytes);
+            if (header.name().equals(HeaderNames.DELIVER_AT_MS)) { // has a field of its own, which schedules the record
+                proto.setDeliverAt(CommonMessages.toProto(
+                        Instant.ofEpochMilli(Long.parseLong(content.toString(StandardCharsets.US_ASCII)))));
+            } else if (bytes == null) {
+                proto.addHeaders(Header.newBuilder().setName(header.name()).setNoValue(true));
+            } else {
+                proto.addHeaders(Header.newBuilder().setName(header.name()).setValue(content));
+            }
         }
         return proto.build();
     }
