@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens what each feature level has written: see {@link FixtureWriter}. A level without fixtures fails. */
+/** Opens what each feature level has written: see {@link FixtureWriterTest}. A level without fixtures fails. */
 class FixturesTest {
     private static final String KAFKA = "listen.kafka-port=9092";
 

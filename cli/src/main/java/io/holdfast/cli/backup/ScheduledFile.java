@@ -36,7 +36,8 @@ final class ScheduledFile {
     private static Record encode(ProducerRecord record) {
         Instant time = Instant.ofEpochMilli(record.timestampMs()); // in any year, unlike those of Timestamps
         Record.Builder message = Record.newBuilder()
-                .setEventTime(Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()));
+                .setEventTime(
+                        Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()));
         byte[] key = record.key();
         if (key != null) {
             message.setKey(ByteString.copyFrom(key));
@@ -77,7 +78,8 @@ final class ScheduledFile {
                 record.hasValue() ? record.getValue().toByteArray() : null,
                 record.getHeadersList().stream()
                         .map(header -> new RecordHeader(
-                                header.getName(), header.getNoValue() ? null : header.getValue().toByteArray()))
+                                header.getName(),
+                                header.getNoValue() ? null : header.getValue().toByteArray()))
                         .toList(),
                 Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toEpochMilli());
     }

@@ -50,8 +50,9 @@ public final class RecordMessages {
 
     private static List<RecordHeader> headers(Record record) {
         return record.getHeadersList().stream()
-                .map(header ->
-                        new RecordHeader(header.getName(), header.getNoValue() ? null : header.getValue().toByteArray()))
+                .map(header -> new RecordHeader(
+                        header.getName(),
+                        header.getNoValue() ? null : header.getValue().toByteArray()))
                 .toList();
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the folder with the jars of that version: see docs/HACKING.md.
  */
 @EnabledIfSystemProperty(named = "holdfast.jars", matches = ".+")
-class FixtureWriter {
+class FixtureWriterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final String classPath = System.getProperty("holdfast.jars") + "/*";
