@@ -54,12 +54,14 @@ final class BacklogPages {
                 page.addMissingNodes(id);
             }
         });
+        ScheduledTopics.addMerged(page, answers.values());
         return page;
     }
 
     private static GroupBacklog sum(GroupBacklog one, GroupBacklog other) {
         GroupBacklog.Builder sum = one.toBuilder()
                 .setRecords(one.getRecords() + other.getRecords())
+                .setParked(one.getParked() + other.getParked())
                 .setDeadLetters(one.getDeadLetters() + other.getDeadLetters());
         boolean isOlder = other.hasOldestAge()
                 && (!one.hasOldestAge() || Durations.compare(other.getOldestAge(), one.getOldestAge()) > 0);

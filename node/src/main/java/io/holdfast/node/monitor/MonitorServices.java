@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Measures the metrics of this node regularly, and answers MetricService for all nodes. Any thread. */
@@ -73,13 +74,9 @@ public final class MonitorServices implements AutoCloseable {
     }
 
     private CompletableFuture<ListBacklogsResponse> listBacklogs(RequestContext context, ListBacklogsRequest request) {
-        BiPredicate<String, String> isWanted =
-                (topic, group) -> (request.getTopic().isEmpty() || topic.equals(request.getTopic()))
-                        && node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group);
         return ofEachNode(
                         context,
-                        () -> BacklogPages.of(groups.backlogs(isWanted), request)
-                                .build(),
+                        () -> localBacklogs(context, request),
                         other -> MetricServiceGrpc.newFutureStub(other)
                                 .withDeadlineAfter(NODE_MS_MAX, TimeUnit.MILLISECONDS)
                                 .listBacklogs(request),
@@ -89,6 +86,18 @@ public final class MonitorServices implements AutoCloseable {
                 .thenApply(answers -> BacklogPages.merged(answers, request)
                         .setHeader(node.headers().header())
                         .build());
+    }
+
+    private ListBacklogsResponse localBacklogs(RequestContext context, ListBacklogsRequest request) {
+        Predicate<String> isAsked = topic -> request.getTopic().isEmpty() || topic.equals(request.getTopic());
+        BiPredicate<ResourceType, String> maySee = (type, name) -> node.access().maySee(context.principal(), type, name);
+        ListBacklogsResponse.Builder answer = BacklogPages.of(
+                groups.backlogs((topic, group) -> isAsked.test(topic) && maySee.test(ResourceType.RESOURCE_TYPE_GROUP, group)),
+                request);
+        if (request.getWithScheduled()) {
+            ScheduledTopics.addLocal(answer, node.state(), isAsked.and(topic -> maySee.test(ResourceType.RESOURCE_TYPE_TOPIC, topic)));
+        }
+        return answer.build();
     }
 
     /**

@@ -71,14 +71,15 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
      * @param dead dead records that were not redriven
      * @param deadPending those of them that are not in the dead-letter topic yet
      */
-    private record Backlog(long from, long records, long oldestMs, long dead, long deadPending) {
+    private record Backlog(long from, long records, long oldestMs, long dead, long deadPending, long parked) {
         Backlog plus(Backlog other) {
             return new Backlog(
                     0,
                     records + other.records,
                     Math.min(oldestMs, other.oldestMs),
                     dead + other.dead,
-                    deadPending + other.deadPending);
+                    deadPending + other.deadPending,
+                    parked + other.parked);
         }
     }
 
@@ -159,7 +160,7 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         QueuePartition counts = replica.queues().coordinator().views().counts(group.getGroupId());
         long records = counts.getReady() + counts.getLeased() + counts.getWaiting() + counts.getParked();
         long oldestMs = oldestMs(replica, counts.getFloor(), records, before);
-        return new Backlog(counts.getFloor(), records, oldestMs, counts.getDead(), counts.getDeadPending());
+        return new Backlog(counts.getFloor(), records, oldestMs, counts.getDead(), counts.getDeadPending(), counts.getParked());
     }
 
     private static Backlog ofStream(PartitionReplica replica, ConsumerGroupPositions group, @Nullable Backlog before)
@@ -168,7 +169,7 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         long begin = replica.log()
                 .offsetOf(Positions.start(group, replica.group().group().partition()));
         long from = Math.max(replica.log().startOffset(), Math.min(begin, end));
-        return new Backlog(from, end - from, oldestMs(replica, from, end - from, before), 0, 0);
+        return new Backlog(from, end - from, oldestMs(replica, from, end - from, before), 0, 0, 0);
     }
 
     /** The append time is read from disk, but only once for each record. */
@@ -209,7 +210,8 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
                 .setKind(name.kind)
                 .setTopic(name.topic)
                 .setGroup(name.group)
-                .setRecords(backlog.records);
+                .setRecords(backlog.records)
+                .setParked(backlog.parked);
         if (backlog.oldestMs < Long.MAX_VALUE) {
             answer.setOldestAge(Durations.fromMillis(Math.max(0, nowMs - backlog.oldestMs)));
         }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.v1.GroupBacklog;
 import io.holdfast.v1.ListBacklogsRequest;
 import io.holdfast.v1.ListBacklogsResponse;
+import io.holdfast.v1.ScheduledBacklog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,6 +38,29 @@ class BacklogPagesTest {
         } while (!token.isEmpty());
 
         assertThat(listed).containsExactly("a3", "b2", "c1", "d1", "e1", "f2");
+    }
+
+    @Test
+    void shouldAddUpParkedAndScheduledRecordsUpToTheLimitOfTopics() {
+        Map<Integer, ListBacklogsResponse> answers = new TreeMap<>();
+        for (int node = 1; node <= 2; node++) {
+            ListBacklogsResponse.Builder answer = ListBacklogsResponse.newBuilder()
+                    .addBacklogs(GroupBacklog.newBuilder().setGroup("g").setParked(node));
+            for (int i = 0; i < ScheduledTopics.TOPICS_MAX; i++) {
+                answer.addScheduled(ScheduledBacklog.newBuilder().setTopic("t" + (1000 + i * node)).setRecords(node));
+            }
+            answers.put(node, answer.build());
+        }
+
+        ListBacklogsResponse.Builder merged = BacklogPages.merged(answers, ListBacklogsRequest.getDefaultInstance());
+
+        assertThat(merged.getBacklogs(0).getParked()).isEqualTo(3);
+        assertThat(merged.getScheduledList())
+                .extracting(one -> one.getTopic() + " " + one.getRecords())
+                .hasSize(ScheduledTopics.TOPICS_MAX)
+                .startsWith("t1000 3", "t1001 1")
+                .endsWith("t1998 3", "t1999 1");
+        assertThat(merged.getMoreScheduled()).isTrue();
     }
 
     private static List<GroupBacklog> backlogs(String groups) {
