@@ -15,7 +15,7 @@ const NAMES_MAX = 3;
  * @returns {{isBad: boolean, text: string, advice: string, link?: string}[]}
  */
 export function attention({ cluster, backlogs, consumerGroups, queueGroups, history }) {
-  const found = [...nodes(cluster), ...disks(history), ...partitions(cluster), ...deadLetters(backlogs),
+  const found = [...nodes(cluster), ...disks(history), ...partitions(cluster), ...parked(backlogs), ...deadLetters(backlogs),
     ...idle(backlogs, consumerGroups), ...paused(backlogs, queueGroups)];
   return found.sort((a, b) => Number(b.isBad) - Number(a.isBad));
 }
@@ -114,6 +114,13 @@ function each(backlogs, name, one, all) {
 
 const queueName = (one) => `${one.topic}/${one.group}`;
 const queueLink = (one) => `#/queues/${one.topic}/${one.group}`;
+
+function parked(backlogs) {
+  const advice = 'Later records of the same keys wait until you decide.';
+  return each(backlogs.filter((one) => Number(one.parked) > 0), queueName, (one) => ({
+    text: `Queue group ${one.group} of ${one.topic} has ${counted(one.parked, 'parked record')}.`, advice, link: queueLink(one),
+  }), (number, all) => ({ text: `${number} queue groups have parked records: ${all}.`, advice, link: '#/queues' }));
+}
 
 function deadLetters(backlogs) {
   const advice = 'Look at the reasons, then deliver them again or delete them.';

@@ -1,7 +1,7 @@
 import { html } from './html.js';
 
 /** Quotes an argument for a shell, if it needs it. */
-export const quote = (text) => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${String(text).replaceAll("'", "'\\''")}'`);
+export const quote = (text) => (/^(?!=)[\w@%+=:,./-]+$/.test(text) ? text : `'${String(text).replaceAll("'", "'\\''")}'`);
 
 /**
  * A command line. Options without a value are left out; true stands for an option that takes none.
@@ -9,10 +9,13 @@ export const quote = (text) => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${Strin
  * @param {Object<string, string | number | boolean | undefined>} [options]
  */
 export function holdfast(words, options = {}) {
-  const rest = Object.entries(options)
+  // The command takes an argument that begins with - for an option.
+  const flags = Object.entries(options)
     .filter(([, value]) => value !== undefined && value !== '' && value !== false)
-    .map(([name, value]) => (value === true ? `--${name}` : `--${name} ${quote(String(value))}`));
-  return ['holdfast', ...words.map((word) => quote(String(word))), ...rest].join(' ');
+    .map(([name, value]) => (value === true ? `--${name}` : `--${name}${String(value).startsWith('-') ? '=' : ' '}${quote(String(value))}`));
+  const quoted = words.map((word) => quote(String(word)));
+  const dashed = words.findIndex((word) => String(word).startsWith('-'));
+  return ['holdfast', ...(dashed < 0 ? [...quoted, ...flags] : quoted.toSpliced(dashed, 0, ...flags, '--'))].join(' ');
 }
 
 /** Shows a command, with a button that copies it. */

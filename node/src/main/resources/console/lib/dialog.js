@@ -7,7 +7,7 @@ import { explain } from './page.js';
  *
  * @param {object} what
  * @param {string} what.title
- * @param {unknown} [what.fields] inputs with names
+ * @param {unknown} [what.fields] inputs with names, or a function that gets their values and returns them
  * @param {(values: Object<string, string>) => string} what.command gets only the inputs that are filled in
  * @param {(values: Object<string, string>) => Promise<unknown>} [what.plan] loads and returns what would happen
  * @param {string} what.action what the button says
@@ -75,7 +75,7 @@ export function ask(what) {
   const draw = () => render(html`
     <form @submit=${submit} @input=${change}>
       <h2 id="dialog-title">${what.title}</h2>
-      ${what.fields ?? nothing}
+      ${typeof what.fields === 'function' ? what.fields(dialog.open ? values() : {}) : what.fields ?? nothing}
       ${state.plan === undefined ? nothing : html`<div class="plan" role="status">${state.plan}</div>`}
       ${what.name === undefined || state.plan === undefined ? nothing : html`
         <label>Type <strong>${what.name}</strong> to confirm

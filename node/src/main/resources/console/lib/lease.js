@@ -18,6 +18,7 @@ export async function leaseOne(topic, group, done) {
     checkItems(results);
     done();
   };
+  const lease = delivery.leaseToken.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''); // Base64 for URLs
   ask({
     title: `${topic}/${delivery.record.partition}@${delivery.record.offset}`,
     fields: html`
@@ -30,8 +31,8 @@ export async function leaseOne(topic, group, done) {
         <option value="REJECT">Reject it: it is a dead letter</option></select></label>
       <label>Reason, if it has failed <input name="reason" maxlength="200" autocomplete="off"></label>`,
     command: ({ outcome = 'RELEASE', reason }) => (outcome === 'ACCEPT'
-      ? holdfast(['queue', 'ack', topic, group, 'LEASE'])
-      : holdfast(['queue', 'nack', topic, group, 'LEASE'], { release: outcome === 'RELEASE', reject: outcome === 'REJECT', reason })),
+      ? holdfast(['queue', 'ack', topic, group, lease])
+      : holdfast(['queue', 'nack', topic, group, lease], { release: outcome === 'RELEASE', reject: outcome === 'REJECT', reason })),
     action: 'Settle',
     run: ({ outcome, reason }) => settle(outcome, reason),
     cancelled: () => settle('RELEASE').catch(() => {}), // else it counts as a failure when the lease has run out

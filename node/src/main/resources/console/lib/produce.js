@@ -1,31 +1,22 @@
 import { checkItems, path, post } from './api.js';
 import { holdfast, quote } from './command.js';
 import { ask } from './dialog.js';
-import { parseSpan, span } from './format.js';
 import { html } from './html.js';
 
 /** Opens a form that writes one record. */
 export function produce(topic, done) {
   ask({
     title: `Produce to ${topic}`,
-    fields: html`
+    fields: (values) => html`
       <label>Key <input name="key" placeholder="none" autocomplete="off"></label>
       <label>Value <textarea name="value" rows="6" spellcheck="false"></textarea></label>
+      ${headerFields(values)}
       <label>Deliver in <input name="delay" placeholder="now, or 5m" autocomplete="off"></label>`,
-    command: ({ key, value = '', delay = '' }) => {
-      const wait = parseSpan(delay);
-      return `printf %s ${quote(value) || "''"} | ${holdfast(['produce', topic], { key, delay: wait && span(wait) })}`;
-    },
+    // As JSON, because plain input is one record for each line, and has no headers.
+    command: (values) => `printf '%s\\n' ${quote(JSON.stringify(recordOf(values)))} | ${holdfast(['produce', topic], { input: 'json', delay: delayOf(values) })}`,
     action: 'Produce',
-    run: async ({ key, value, delay }) => {
-      const record = { value };
-      if (key) {
-        record.key = key;
-      }
-      const wait = parseSpan(delay);
-      if (wait) {
-        record.deliverAt = new Date(Date.now() + wait * 1000).toISOString();
-      }
+    run: async (values) => {
+      const record = { ...recordOf(values), delay: delayOf(values) };
       const { results } = await post(path`/v1/topics/${topic}/records`, { records: [record] });
       checkItems(results);
       done?.();
@@ -36,3 +27,20 @@ export function produce(topic, done) {
     },
   });
 }
+
+const delayOf = ({ delay = '' }) => delay.trim() || undefined;
+
+/** What the button and the command send. */
+function recordOf(values) {
+  const headers = filledRows(values).map((row) => ({ name: values[`headerName${row}`] ?? '', value: values[`headerValue${row}`] ?? '' }));
+  return { key: values.key || undefined, value: values.value ?? '', headers: headers.length > 0 ? headers : undefined };
+}
+
+/** The numbers of the rows of headers that are not empty, in order. */
+const filledRows = (values) => [...new Set(Object.keys(values)
+  .filter((name) => name.startsWith('header') && values[name] !== '').map((name) => Number(name.replace(/\D+/, ''))))];
+
+/** The rows that are filled in, and an empty one. */
+const headerFields = (values) => Array.from({ length: (filledRows(values).at(-1) ?? -1) + 2 }, (none, row) => html`<div class="pairs">
+  <label>Header <input name="headerName${row}" placeholder="none" autocomplete="off" ?required=${Boolean(values[`headerValue${row}`])}></label>
+  <label>Its value <input name="headerValue${row}" autocomplete="off"></label></div>`);

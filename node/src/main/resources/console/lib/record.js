@@ -1,5 +1,6 @@
 import { html, nothing } from './html.js';
-import { time } from './format.js';
+import { count, time } from './format.js';
+import { indented } from './json-text.js';
 
 const HEX_BYTES_MAX = 4096;
 const TEXT_MAX = 100_000;
@@ -25,21 +26,15 @@ export function brief(owner, field) {
 /** @param {'text' | 'json' | 'hex'} form */
 export function whole(owner, field, form) {
   const bytes = contents(owner, field);
-  if (bytes === undefined) {
+  if (bytes === undefined || owner.noValue) {
     return html`<span class="muted">none</span>`;
   }
   if (form === 'hex' || owner[field] === undefined) {
     return html`<pre>${hex(bytes)}</pre>`;
   }
-  return html`<pre>${form === 'json' ? indented(owner[field]) : owner[field].slice(0, TEXT_MAX)}</pre>`;
-}
-
-function indented(text) {
-  try {
-    return JSON.stringify(JSON.parse(text), null, 2).slice(0, TEXT_MAX);
-  } catch {
-    return text.slice(0, TEXT_MAX);
-  }
+  const text = form === 'json' ? indented(owner[field], TEXT_MAX) : owner[field];
+  return html`<pre>${text.slice(0, TEXT_MAX)}</pre>${text.length > TEXT_MAX
+    ? html`<p class="muted">Only the beginning of ${count(bytes.length)} bytes is shown.</p>` : nothing}`;
 }
 
 /** As hexdump writes it: position, bytes, characters. */
@@ -54,10 +49,16 @@ function hex(bytes) {
   return lines.join('\n') + (bytes.length > HEX_BYTES_MAX ? `\n… ${bytes.length} bytes in all` : '');
 }
 
-/** Whether a text occurs in the key, the value or a header. @param {string} text in lower case */
+/**
+ * Whether a text occurs in the key, the value, the message id or a header, also between bytes that are not text.
+ * @param {{record: any}} stored
+ * @param {string} text in lower case
+ */
 export function matches({ record }, text) {
-  const has = (value) => typeof value === 'string' && value.toLowerCase().includes(text);
-  return has(record.key) || has(record.value) || record.headers.some((header) => has(header.name) || has(header.value));
+  const has = (owner, field) => (owner[`${field}Base64`] === undefined ? owner[field] ?? '' : new TextDecoder().decode(contents(owner, field)))
+    .toLowerCase().includes(text);
+  return has(record, 'key') || has(record, 'value') || has(record, 'messageId')
+    || record.headers.some((header) => has(header, 'name') || has(header, 'value'));
 }
 
 /** Everything that a stored record has. */

@@ -35,7 +35,7 @@ export function table(label, columns, rows, key, order) {
 export const empty = (title, ...hints) => html`<div class="empty"><p><strong>${title}</strong></p>${hints}</div>`;
 
 /** A horizontal bar. @param {number} share 0 to 1 */
-export const bar = (share, label) => html`<span class="bar ${share > 0.85 ? 'warn' : ''}" role="img" aria-label=${label} title=${label}>
+export const bar = (share, label, isFullBad = true) => html`<span class="bar ${isFullBad && share > 0.85 ? 'warn' : ''}" role="img" aria-label=${label} title=${label}>
   <span .style=${`width: ${Math.round(100 * share)}%`}></span></span>`;
 
 /** A named figure. @param {unknown} [note] a second line */

@@ -8,8 +8,10 @@ import { count, counted, duration, perSecond, seconds, time, words } from '../li
 import { html, nothing } from '../lib/html.js';
 import { leaseOne } from '../lib/lease.js';
 import { explain } from '../lib/page.js';
+import { QueuePlots } from '../lib/queue-plots.js';
+import { queueSettings } from '../lib/queue-settings.js';
 import { brief } from '../lib/record.js';
-import { movePlan, position, positionFields } from '../lib/seek.js';
+import { movePlan, positionFields } from '../lib/seek.js';
 import { badge, empty, figure, table } from '../lib/table.js';
 
 const PEEKED = 20;
@@ -20,6 +22,7 @@ export default function open(page) {
   const [topic, name] = page.names;
   const where = path`/v1/topics/${topic}/queueGroups/${name}`;
   const dead = new DeadLetters(topic, name);
+  const plots = new QueuePlots();
   let state;
   let records = [];
   let phase = '';
@@ -29,6 +32,7 @@ export default function open(page) {
   const deadRecords = () => state.partitions.reduce((sum, one) => sum + Number(one.dead), 0);
   const reload = page.every(3, async (signal) => {
     state = await get(where, {}, signal);
+    plots.add(state.partitions);
     await (deadRecords() > 0 ? dead.load(signal) : dead.clear()); // the topic with them exists only then
   });
   const peek = page.every(3, async (signal) => {
@@ -88,6 +92,7 @@ export default function open(page) {
     </div>
     ${problem ? html`<p class="notice bad" role="alert">${problem}</p>` : nothing}
     ${figures(state.partitions)}
+    ${plots.view()}
     ${workers(state.partitions)}
     ${deadLetters(dead, may.alter, reloadAll)}
     <div class="title"><h2>Records</h2>
@@ -95,7 +100,8 @@ export default function open(page) {
         <option value="">all states</option>${Object.keys(TONES).map((one) => html`<option value=${one}>${words(one)}</option>`)}</select></label></div>
     ${records.length === 0 ? empty(phase ? `No record is ${words(phase)}.` : 'All records are settled.')
     : html`${table('Records', columns, records, (one) => `${one.partition}@${one.offset}`)}
-      ${records.length === PEEKED ? html`<p class="muted">The first ${PEEKED} are shown.</p>` : nothing}`}`));
+      ${records.length === PEEKED ? html`<p class="muted">The first ${PEEKED} are shown.</p>` : nothing}`}
+    ${queueSettings(state.group, may.alter, reloadAll)}`));
 }
 
 function figures(partitions) {
@@ -127,7 +133,7 @@ function workers(partitions) {
 }
 
 function seek(where, topic, name, done) {
-  const send = ({ to }, planOnly) => post(`${where}:seek`, { to: position(to), planOnly });
+  const send = ({ to }, planOnly) => post(`${where}:seek`, { to, planOnly });
   ask({
     title: `Move ${name}`,
     fields: positionFields,
@@ -152,7 +158,7 @@ function purge(where, topic, name, done) {
     title: `Purge ${name}`,
     fields: html`<label>Records <select name="phases"><option value="">all that are not settled</option>
       <option value="WAITING">waiting for a retry</option><option value="PARKED">parked</option></select></label>`,
-    command: ({ phases = '' }) => holdfast(['queue', 'purge', topic, name], { state: phases.toLowerCase() }),
+    command: ({ phases = '' }) => holdfast(['queue', 'purge', topic, name], { state: phases.toLowerCase(), yes: true }),
     plan: async ({ phases }) => {
       ({ plan } = await get(`${where}:planPurge`, { phases }));
       checkItems(plan.partitions);

@@ -29,6 +29,12 @@ export default function open(page) {
     { head: 'Not settled', number: true, value: (group) => Number(backlog(group)?.records ?? 0), cell: (group) => (backlog(group) ? count(backlog(group).records) : '–') },
     { head: 'Oldest', number: true, value: (group) => seconds(backlog(group)?.oldestAge) ?? 0, cell: (group) => (backlog(group)?.oldestAge ? duration(seconds(backlog(group).oldestAge)) : '–') },
     {
+      head: 'Parked',
+      number: true,
+      value: (group) => Number(backlog(group)?.parked ?? 0),
+      cell: (group) => (Number(backlog(group)?.parked ?? 0) > 0 ? badge(count(backlog(group).parked), 'bad') : '–'),
+    },
+    {
       head: 'Dead letters',
       number: true,
       value: (group) => Number(backlog(group)?.deadLetters ?? 0),

@@ -32,6 +32,8 @@ export default function open(page) {
     stored = records.find((one) => one.offset === offset) ?? null;
   });
 
+  const neighbor = (label, step) => (/^\d+$/.test(offset) && BigInt(offset) + step >= 0n
+    ? html`<a class="button" href="#/record/${topic}/${partition}/${BigInt(offset) + step}">${label}</a>` : nothing);
   const go = (event) => {
     event.preventDefault();
     const wanted = new FormData(event.currentTarget);
@@ -41,8 +43,7 @@ export default function open(page) {
   page.show(() => html`
     <p class="path"><a href="#/topics">Topics</a> / <a href="#/topics/${topic}">${topic}</a> / <a href="#/topics/${topic}/records">Records</a></p>
     <div class="title"><h1>${topic}/${partition}@${offset}</h1>
-      ${offset === '0' ? nothing : html`<a class="button" href="#/record/${topic}/${partition}/${Number(offset) - 1}">Previous</a>`}
-      <a class="button" href="#/record/${topic}/${partition}/${Number(offset) + 1}">Next</a></div>
+      ${neighbor('Previous', -1n)} ${neighbor('Next', 1n)}</div>
     ${stored ? html`<p class="lead">Written ${time(stored.appendTime)}</p>
       <label class="inline">Show as <select @change=${(event) => { form = event.target.value; page.draw(); }}>
         <option value="json">JSON</option><option value="text">text</option><option value="hex">bytes</option></select></label>

@@ -2,27 +2,35 @@ import { allowed } from '../lib/access.js';
 import { get, path } from '../lib/api.js';
 import { command, holdfast } from '../lib/command.js';
 import { Follow } from '../lib/follow.js';
-import { count, counted, moment } from '../lib/format.js';
+import { count, counted, moment, percent } from '../lib/format.js';
 import { html, nothing, repeat } from '../lib/html.js';
+import { LAST, LastAndNew } from '../lib/last-and-new.js';
 import { produce } from '../lib/produce.js';
 import { brief, details, matches } from '../lib/record.js';
-import { empty } from '../lib/table.js';
+import { Search } from '../lib/search.js';
+import { bar, empty } from '../lib/table.js';
 import { produceHint } from '../lib/topic-settings.js';
 
 /** Most records that are shown. Of a live topic, the last ones. */
 const SHOWN_MAX = 500;
 /** Records from the past come in portions, so that nobody reads a whole topic by accident. */
 const PORTION = 100;
+/** A search begins when people have not typed for this long. */
+const TYPING_MS = 300;
 
 /** @param {import('../lib/page.js').Page} page */
 export default function open(page) {
   const [topic, only = ''] = page.names;
   let partitions = 1;
-  let choice = 'latest';
-  let start = { from: choice, partitions: only };
-  let follow;
+  let choice = 'last';
+  let start = { from: 'earliest', partitions: only };
+  /** Where the records come from: a Follow, a LastAndNew or a Search. */
+  let source;
+  let loading = new AbortController();
+  let typing = 0;
   let records = [];
   let looked = 0;
+  let found = 0;
   let untilPause = Infinity;
   let filter = '';
   let form = 'text';
@@ -30,43 +38,55 @@ export default function open(page) {
   let may = {};
   const opened = new Set();
 
-  const isLive = () => start.from === 'latest';
+  const isSearch = () => source instanceof Search;
+  const isLive = () => !isSearch() && (choice === 'last' || choice === 'latest');
+  const note = (message) => {
+    notes.push(message);
+    page.draw();
+  };
   const listener = {
     record(record) {
       looked++;
-      if (filter && !matches(record, filter)) {
-        page.draw();
-        return;
+      if (!filter || matches(record, filter)) {
+        found++;
+        records.push(record);
+        records = records.slice(-SHOWN_MAX);
+        if (--untilPause <= 0) {
+          source.pause();
+        }
       }
-      records.push(record);
-      records = records.slice(-SHOWN_MAX);
-      if (--untilPause <= 0) {
-        follow.pause();
-      }
       page.draw();
     },
-    deleted: ({ partition, from, to }) => {
-      notes.push(`Offsets ${from} to ${to - 1} of partition ${partition} were deleted before they could be shown.`);
-      page.draw();
-    },
-    problem: (message) => {
-      notes.push(message);
-      page.draw();
-    },
+    deleted: ({ partition, from, to }) =>
+      note(`Offsets ${from} to ${BigInt(to) - 1n} of partition ${partition} were deleted before they could be shown.`),
+    problem: note,
     change: () => page.draw(),
   };
   const resume = () => {
-    untilPause = isLive() ? Infinity : PORTION;
-    follow.resume();
+    untilPause = isLive() || isSearch() ? Infinity : PORTION;
+    source.resume();
+  };
+  const stop = () => {
+    clearTimeout(typing);
+    loading.abort();
+    source?.pause();
   };
   const restart = () => {
-    follow?.pause();
+    stop();
+    loading = new AbortController();
     records = [];
     looked = 0;
+    found = 0;
     notes = [];
     opened.clear();
-    follow = new Follow(topic, start, listener);
+    filter = document.querySelector('main [name=find]')?.value.toLowerCase() ?? '';
+    if (filter && choice !== 'latest') {
+      source = new Search(topic, start, filter, listener);
+    } else {
+      source = choice === 'last' ? new LastAndNew(topic, start.partitions, listener, loading.signal) : new Follow(topic, start, listener);
+    }
     resume();
+    page.draw();
   };
 
   const choose = (event) => {
@@ -76,35 +96,56 @@ export default function open(page) {
     }
     const values = Object.fromEntries(new FormData(event.currentTarget));
     const from = {
+      last: () => 'earliest', // for a search
       time: () => (values.time ? new Date(values.time).toISOString() : 'earliest'),
       offset: () => `@${values.offset || 0}`,
     }[values.from]?.() ?? values.from;
     start = { from, partitions: values.from === 'offset' ? values.partition || '0' : values.partition };
     choice = values.from;
     restart();
-    page.draw();
   };
-  const search = (event) => {
-    filter = event.target.value.toLowerCase();
-    page.draw();
+  const search = () => {
+    clearTimeout(typing);
+    typing = setTimeout(restart, TYPING_MS);
   };
   const toggle = (key) => {
     opened.has(key) ? opened.delete(key) : opened.add(key);
     page.draw();
   };
 
-  page.signal.addEventListener('abort', () => follow?.pause());
+  page.signal.addEventListener('abort', stop);
   page.every(10, async (signal) => {
     partitions = (await get(path`/v1/topics/${topic}`, {}, signal)).topic.config.partitions;
   });
   allowed({ publish: ['PUBLISH', 'TOPIC', topic] }).then((answer) => { may = answer; page.draw(); }, () => {});
   restart();
 
-  const found = () => (filter ? records.filter((record) => matches(record, filter)) : records);
   const status = () => {
-    const seen = filter ? `${counted(found().length, 'record')} of ${count(looked)} match` : `${counted(looked, 'record')}`;
-    const hidden = !filter && looked > SHOWN_MAX ? `, the last ${SHOWN_MAX} are shown` : '';
-    return `${follow.isPaused ? 'Paused' : follow.isOpen ? 'Following' : 'Connecting'} · ${seen}${hidden}`;
+    const hidden = found > SHOWN_MAX ? `, the last ${SHOWN_MAX} are shown` : '';
+    if (isSearch()) {
+      const state = source.isComplete ? 'Searched all' : `${source.isPaused ? 'Stopped' : 'Searching'} at ${percent(source.progress)}`;
+      return html`${source.isComplete ? nothing : bar(source.progress, 'Progress of the search', false)}
+        ${state} · ${counted(found, 'match', 'matches')} in ${counted(source.looked, 'record')}${hidden}`;
+    }
+    const seen = filter ? `${counted(found, 'match', 'matches')} in ${counted(looked, 'new record')}` : counted(looked, 'record');
+    return `${source.isPaused ? 'Paused' : source.isOpen ? 'Following' : 'Connecting'} · ${seen}${hidden}`;
+  };
+  const control = () => {
+    const [pause, again] = isSearch() ? ['Stop', 'Search on'] : ['Pause', isLive() ? 'Resume' : 'Show more'];
+    return source.isComplete ? nothing
+      : html`<button class="primary" @click=${source.isPaused ? resume : () => source.pause()}>${source.isPaused ? again : pause}</button>`;
+  };
+  const nothingYet = () => {
+    if (isSearch()) {
+      return source.isComplete ? empty('No record matches.') : source.isPaused
+        ? empty('The search is not complete.', html`<p>The records that were not searched yet may match.</p>`) : empty('Searching…');
+    }
+    if (source.isLoading) {
+      return html`<p class="loading">Loading…</p>`;
+    }
+    return isLive()
+      ? empty(filter ? 'Waiting for new records that match.' : 'Waiting for new records.', html`<p>Records that are written now appear here.</p>`)
+      : empty('No records from there on.', produceHint(topic));
   };
   const row = (record) => {
     const key = `${record.partition}@${record.offset}`;
@@ -121,10 +162,11 @@ export default function open(page) {
   page.show(() => html`
     <p class="path"><a href="#/topics">Topics</a> / <a href="#/topics/${topic}">${topic}</a></p>
     <div class="title"><h1>Records</h1>
-      <button class="primary" @click=${follow.isPaused ? resume : () => follow.pause()}>${follow.isPaused ? (isLive() ? 'Resume' : 'Show more') : 'Pause'}</button>
+      ${control()}
       ${may.publish ? html`<button @click=${() => produce(topic)}>Produce</button>` : nothing}</div>
     <div class="controls"><form @change=${choose} @submit=${choose}>
       <label>Start at <select name="from">
+        <option value="last">the last ${LAST} records</option>
         <option value="latest">new records</option><option value="earliest">the first record</option>
         <option value="time">a time</option><option value="offset">an offset</option></select></label>
       ${choice === 'time' ? html`<label>Time <input type="datetime-local" step="1" name="time"></label>` : nothing}
@@ -132,22 +174,14 @@ export default function open(page) {
       <label class="short">Partition <input type="number" name="partition" min="0" max=${partitions - 1} value=${only}
         placeholder=${choice === 'offset' ? '0' : 'all'}></label>
       </form>
-      <label class="long">Find <input type="search" placeholder="text in keys, values and headers" @input=${search}></label>
+      <label class="long">Find <input type="search" name="find" placeholder="text in keys, values and headers" @input=${search}></label>
       <label>Show as <select @change=${(event) => { form = event.target.value; page.draw(); }}>
         <option value="text">text</option><option value="json">JSON</option><option value="hex">bytes</option></select></label>
       <p class="status" role="status">${status()}</p>
     </div>
-    ${notes.map((note) => html`<p class="notice warn">${note}</p>`)}
-    ${found().length === 0 ? nothingYet(topic, looked, isLive())
-    : html`<ol class="records">${repeat(isLive() ? found().toReversed() : found(), (record) => `${record.partition}@${record.offset}`, row)}</ol>`}
-    ${command(holdfast(['consume', topic], { partition: start.partitions, from: start.from, follow: isLive() }))}`);
-}
-
-function nothingYet(topic, looked, isLive) {
-  if (looked > 0) {
-    return empty('No record matches.');
-  }
-  return isLive
-    ? empty('Waiting for new records.', html`<p>Records that are written now appear here.</p>`)
-    : empty('No records from there on.', produceHint(topic));
+    ${notes.map((one) => html`<p class="notice warn">${one}</p>`)}
+    ${records.length === 0 ? nothingYet()
+    : html`<ol class="records">${repeat(isLive() ? records.toReversed() : records, (record) => `${record.partition}@${record.offset}`, row)}</ol>`}
+    ${filter ? nothing : html`<p class="hint">${isLive() ? 'The new records' : 'These records'} in a terminal:</p>
+      ${command(holdfast(['consume', topic], { partition: start.partitions, from: isLive() ? 'latest' : start.from, follow: isLive() }))}`}`);
 }

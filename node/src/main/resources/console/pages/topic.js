@@ -109,7 +109,7 @@ function change(topic, done) {
   ask({
     title: `Change ${topic.name}`,
     fields: html`
-      <label>Partitions <input name="partitions" type="number" min=${topic.config.partitions} max="10000" .value=${String(topic.config.partitions)}></label>
+      <label>Partitions <input name="partitions" type="number" required min=${topic.config.partitions} max="10000" .value=${String(topic.config.partitions)}></label>
       ${settingsFields(topic.config)}`,
     command: (values) => holdfast(['topic', 'update', topic.name], values.partitions === undefined ? {} : {
       partitions: changed(values).partitions,

@@ -143,11 +143,29 @@ final class Browser implements AutoCloseable {
         });
     }
 
-    /** Replaces the text of an input. */
+    /** Waits for an input, and replaces its text. */
     void type(String name, String text) {
-        WebElement input = driver.findElement(By.name(name));
+        WebElement input = input(name);
         input.clear();
         input.sendKeys(text);
+    }
+
+    /** Chooses the option of a list by its value. A click of the driver lacks the event "input" that a person causes. */
+    void choose(String name, String value) {
+        driver.executeScript("""
+                arguments[0].value = arguments[1];
+                ['input', 'change'].forEach((type) => arguments[0].dispatchEvent(new Event(type, {bubbles: true})));""", input(name), value);
+    }
+
+    /** The last one with this name, because a dialog comes after its page. */
+    private WebElement input(String name) {
+        By named = By.name(name);
+        RunningCluster.await(
+                "the input '" + name + "'",
+                RunningCluster.PATIENCE,
+                () -> !driver.findElements(named).isEmpty());
+        List<WebElement> inputs = driver.findElements(named);
+        return inputs.get(inputs.size() - 1);
     }
 
     /** The texts of all elements that a selector finds. */

@@ -98,6 +98,7 @@ class ConsoleIT extends HealthyCluster {
         "queues, mail, jobs, unordered",
         "queues/jobs/mail, job 10, Deliver all again, mailbox full",
         "record/jobs/0/0, mail, holdfast explain jobs/0@0, job 0",
+        "schedule, jobs, Records, produced for later",
         "schedule/jobs, later, in 23 h, Cancel",
         "cluster, Check all data, Drain, joined",
         "access, Check a permission, administrator, No permissions yet",

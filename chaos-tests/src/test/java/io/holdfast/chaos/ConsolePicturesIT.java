@@ -19,6 +19,9 @@ class ConsolePicturesIT extends SharedCluster {
     /** So that the plots have something to show. */
     private static final long HISTORY_SECONDS = Long.getLong("holdfast.pictures.seconds", 300);
 
+    /** The plots of a queue group begin when its page opens. */
+    private static final long QUEUE_SECONDS = 60;
+
     private static final int WIDE = 1200;
     private static final int PHONE = 420;
 
@@ -39,9 +42,10 @@ class ConsolePicturesIT extends SharedCluster {
                 browser.see("has no members");
                 browser.picture(folder.resolve("console.png"));
 
-                browser.resize(WIDE, 900);
+                browser.resize(WIDE, 1180);
                 browser.go("queues/emails/mailer");
                 browser.see("unknown address");
+                TimeUnit.SECONDS.sleep(QUEUE_SECONDS);
                 browser.picture(folder.resolve("console-queue.png"));
 
                 browser.changeColors("dark");

@@ -90,12 +90,15 @@ public final class MonitorServices implements AutoCloseable {
 
     private ListBacklogsResponse localBacklogs(RequestContext context, ListBacklogsRequest request) {
         Predicate<String> isAsked = topic -> request.getTopic().isEmpty() || topic.equals(request.getTopic());
-        BiPredicate<ResourceType, String> maySee = (type, name) -> node.access().maySee(context.principal(), type, name);
+        BiPredicate<ResourceType, String> maySee =
+                (type, name) -> node.access().maySee(context.principal(), type, name);
         ListBacklogsResponse.Builder answer = BacklogPages.of(
-                groups.backlogs((topic, group) -> isAsked.test(topic) && maySee.test(ResourceType.RESOURCE_TYPE_GROUP, group)),
+                groups.backlogs(
+                        (topic, group) -> isAsked.test(topic) && maySee.test(ResourceType.RESOURCE_TYPE_GROUP, group)),
                 request);
         if (request.getWithScheduled()) {
-            ScheduledTopics.addLocal(answer, node.state(), isAsked.and(topic -> maySee.test(ResourceType.RESOURCE_TYPE_TOPIC, topic)));
+            ScheduledTopics.addLocal(
+                    answer, node.state(), isAsked.and(topic -> maySee.test(ResourceType.RESOURCE_TYPE_TOPIC, topic)));
         }
         return answer.build();
     }

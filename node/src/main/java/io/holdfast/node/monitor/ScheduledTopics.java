@@ -24,7 +24,8 @@ final class ScheduledTopics {
         SortedMap<String, Long> counts = new TreeMap<>();
         state.replicas().forEach((partition, replica) -> {
             TopicRow topic = state.image().topic(partition.topicId());
-            long records = topic != null && state.leads(replica) ? replica.schedule().records() : 0;
+            long records =
+                    topic != null && state.leads(replica) ? replica.schedule().records() : 0;
             if (topic != null && records > 0 && isWanted.test(topic.getName())) {
                 counts.merge(topic.getName(), records, Long::sum);
             }

@@ -160,7 +160,8 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         QueuePartition counts = replica.queues().coordinator().views().counts(group.getGroupId());
         long records = counts.getReady() + counts.getLeased() + counts.getWaiting() + counts.getParked();
         long oldestMs = oldestMs(replica, counts.getFloor(), records, before);
-        return new Backlog(counts.getFloor(), records, oldestMs, counts.getDead(), counts.getDeadPending(), counts.getParked());
+        return new Backlog(
+                counts.getFloor(), records, oldestMs, counts.getDead(), counts.getDeadPending(), counts.getParked());
     }
 
     private static Backlog ofStream(PartitionReplica replica, ConsumerGroupPositions group, @Nullable Backlog before)

@@ -47,7 +47,9 @@ class BacklogPagesTest {
             ListBacklogsResponse.Builder answer = ListBacklogsResponse.newBuilder()
                     .addBacklogs(GroupBacklog.newBuilder().setGroup("g").setParked(node));
             for (int i = 0; i < ScheduledTopics.TOPICS_MAX; i++) {
-                answer.addScheduled(ScheduledBacklog.newBuilder().setTopic("t" + (1000 + i * node)).setRecords(node));
+                answer.addScheduled(ScheduledBacklog.newBuilder()
+                        .setTopic("t" + (1000 + i * node))
+                        .setRecords(node));
             }
             answers.put(node, answer.build());
         }

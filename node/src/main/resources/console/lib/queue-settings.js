@@ -1,0 +1,82 @@
+// @ts-check
+import { call, path } from './api.js';
+import { holdfast } from './command.js';
+import { ask } from './dialog.js';
+import { seconds, span, words } from './format.js';
+import { html, nothing } from './html.js';
+
+/**
+ * @typedef {object} Setting
+ * @property {string} field of QueueConfig
+ * @property {string} option of the command line
+ * @property {string} label
+ * @property {boolean} [isDuration]
+ * @property {Object<string, string>} [choices] words for each value
+ *
+ * @typedef {{topic: string, name: string, version: string, config: Object<string, string | number | boolean>}} Group
+ */
+
+/** @param {string[]} names of the values of an enum */
+const choices = (...names) => Object.fromEntries(names.map((name) => [name, words(name)]));
+
+/** @type {Setting[]} */
+const SETTINGS = [
+  { field: 'lease', option: 'lease', label: 'Lease', isDuration: true },
+  { field: 'leaseTotalMax', option: 'lease-total-max', label: 'Lease with all extensions', isDuration: true },
+  { field: 'retryDelay', option: 'retry-delay', label: 'First retry after', isDuration: true },
+  { field: 'retryDelayMax', option: 'retry-delay-max', label: 'Longest delay of a retry', isDuration: true },
+  { field: 'failuresMax', option: 'failures-max', label: 'Failures until a record is dead' },
+  { field: 'discardDead', option: 'discard-dead', label: 'Dead records', choices: { false: 'become dead letters', true: 'are discarded' } },
+  { field: 'inFlightMax', option: 'in-flight-max', label: 'Most leases in a partition' },
+  { field: 'memberInFlightMax', option: 'member-in-flight-max', label: 'Of one worker (0: no limit)' },
+  { field: 'order', option: 'order', label: 'Order', choices: choices('UNORDERED', 'KEYED', 'KEYED_SKIP_FAILED', 'KEYED_PARK_FAILED', 'EXCLUSIVE') },
+  { field: 'priority', option: 'priority', label: 'Priorities', choices: choices('IGNORED', 'STRICT', 'WEIGHTED') },
+];
+
+/** The value of a setting as people type it. @param {Setting} setting @param {Group} group */
+const text = ({ field, isDuration }, { config }) => (isDuration ? span(seconds(config[field])) : String(config[field]));
+
+/**
+ * The settings of a queue group.
+ * @param {Group} group
+ * @param {boolean} mayAlter
+ * @param {() => void} done called after a change
+ */
+export const queueSettings = (group, mayAlter, done) => html`
+  <div class="title"><h2>Settings</h2>${mayAlter ? html`<button @click=${() => change(group, done)}>Change</button>` : nothing}</div>
+  <dl class="settings">${SETTINGS.map((setting) => html`
+    <div><dt>${setting.label}</dt><dd>${setting.choices?.[text(setting, group)] ?? text(setting, group)}</dd></div>`)}</dl>`;
+
+/** @param {Group} group @param {() => void} done */
+function change(group, done) {
+  /** @param {Object<string, string>} values */
+  const changed = (values) => SETTINGS.filter((setting) => setting.field in values && values[setting.field] !== text(setting, group));
+  ask({
+    title: `Change ${group.name}`,
+    fields: html`<div class="pairs">${SETTINGS.map((setting) => input(setting, text(setting, group)))}</div>`,
+    command: (values) => holdfast(['queue', 'update', group.topic, group.name],
+      Object.fromEntries(changed(values).map((setting) => option(setting, values[setting.field])))),
+    action: 'Change',
+    run: async (values) => {
+      const body = Object.fromEntries(changed(values).map(({ field }) => [field, field === 'discardDead' ? values[field] === 'true' : values[field]]));
+      if (Object.keys(body).length > 0) {
+        await call('PATCH', path`/v1/topics/${group.topic}/queueGroups/${group.name}`, { query: { expectedVersion: group.version }, body });
+      }
+      done();
+    },
+  });
+}
+
+/** @param {Setting} setting @param {string} value */
+const input = (setting, value) => html`<label>${setting.label} ${setting.choices
+  ? html`<select name=${setting.field}>${Object.entries(setting.choices).map(([one, label]) =>
+    html`<option value=${one} ?selected=${one === value}>${label}</option>`)}</select>`
+  : html`<input name=${setting.field} required autocomplete="off" .value=${value}>`}</label>`;
+
+/** @param {Setting} setting @param {string} value @returns {[string, string | boolean]} */
+function option(setting, value) {
+  if (setting.field === 'discardDead') {
+    return [`${setting.option}=${value}`, true]; // a switch takes its value only in this form
+  }
+  return [setting.option, setting.choices ? value.toLowerCase() : value];
+}
