@@ -17,6 +17,9 @@ export const NO_ANSWER = 'Start the node again, or open the console of another o
 /** A page that reads again and again must not wait forever for one answer. */
 const READ_MS_MAX = 20_000;
 
+/** The node reads times without a zone in this one. */
+export const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone ?? 'UTC';
+
 /** Called when a request fails because nobody is logged in. */
 export const session = { required: () => {} };
 
@@ -41,7 +44,7 @@ export async function call(method, where, { query = {}, body, signal } = {}) {
     response = await fetch(where + queryText(query), {
       method,
       signal: AbortSignal.any(ends),
-      headers: body === undefined ? {} : { 'Content-Type': 'application/json' },
+      headers: { 'Time-Zone': ZONE, ...(body === undefined ? {} : { 'Content-Type': 'application/json' }) },
       body: body === undefined ? undefined : JSON.stringify(body),
     });
   } catch (failure) {

@@ -105,18 +105,6 @@ export function parseSpan(text = '') {
   return Number(parts[1]) * { ms: 0.001, s: 1, m: 60, h: 3_600, d: 86_400 }[parts[2]];
 }
 
-/** @returns {number | undefined} bytes; undefined for an empty text */
-export function parseBytes(text = '') {
-  if (text.trim() === '') {
-    return undefined;
-  }
-  const parts = /^(\d+)\s*(B|KiB|MiB|GiB)?$/.exec(text.trim());
-  if (!parts) {
-    throw new Error(`Write a size such as 64KiB, 10MiB or 5GiB: “${text}” is not one.`);
-  }
-  return Number(parts[1]) * 1024 ** ['B', 'KiB', 'MiB', 'GiB'].indexOf(parts[2] ?? 'B');
-}
-
 /** The form of a size that the command line understands. */
 export function size(number) {
   const [unit, factor] = [['GiB', 1024 ** 3], ['MiB', 1024 ** 2], ['KiB', 1024]]

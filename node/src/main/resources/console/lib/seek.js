@@ -1,3 +1,4 @@
+import { ZONE } from './api.js';
 import { html, nothing } from './html.js';
 import { count, counted, minus } from './format.js';
 import { table } from './table.js';
@@ -5,7 +6,8 @@ import { table } from './table.js';
 /** Inputs that choose a position. The values are as the command line writes them. */
 export const positionFields = html`
   <label>Move to <input name="to" required list="positions" value="earliest" autocomplete="off"
-    pattern="earliest|latest|@\\d+|\\d+ *(ms|s|m|h|d)|\\d{4}-.+" title="earliest, latest, @OFFSET, 1h (ago), or a time such as 2026-01-31T12:00:00Z"></label>
+    pattern="(?!\\s*\\d+\\s*$).*" title="earliest, latest, @OFFSET, 1h (ago), or a time such as 2026-01-31 12:00"></label>
+  <p class="muted">A time without a zone is in ${ZONE}.</p>
   <datalist id="positions"><option value="earliest"><option value="latest"><option value="1h">an hour ago</option><option value="1d">a day ago</option></datalist>`;
 
 /** @param {string} text earliest, latest, @OFFSET, an age or a time @returns {object} the same for the API */

@@ -1,5 +1,5 @@
 import { command, holdfast } from './command.js';
-import { bytes, duration, parseBytes, parseSpan, seconds, size, span } from './format.js';
+import { bytes, duration, seconds, size, span } from './format.js';
 import { html, nothing } from './html.js';
 
 /** What a topic keeps, in words. */
@@ -16,23 +16,26 @@ export function retention(config) {
 const exists = (config) => config.partitions !== undefined;
 const hasKafkaPartitioner = (config) => config.partitioner === 'KAFKA';
 const spanValue = (text) => (text ? span(seconds(text)) : '');
+const sizeValue = (number) => (Number(number) > 0 ? size(Number(number)) : '');
+/** An empty field and a zero both remove a limit. */
+const isNoLimit = (text) => /^(0+\s*[a-z]*)?$/i.test(text);
 
 /** Inputs for the settings of a topic. @param {object} [config] what it has now */
 export const settingsFields = (config = {}) => html`
   <label>Keep records for <input name="retainFor" placeholder="no limit, or 7d" .value=${spanValue(config.retainFor)}></label>
   <label>Largest size of a partition <input name="retainBytes" placeholder="no limit, or 10GiB"
-    .value=${Number(config.retainBytes) > 0 ? size(Number(config.retainBytes)) : ''}></label>
+    .value=${sizeValue(config.retainBytes)}></label>
   <label>Ignore repeated message ids within <input name="dedupWindow" placeholder="never, or 1h" .value=${spanValue(config.dedupWindow)}></label>
   <label class="check"><input type="checkbox" name="compact" ?checked=${Boolean(config.compaction)}> Keep only the last record of each key</label>
   <label>Largest batch of records <input name="maxMessageBytes" placeholder="limit of the nodes, or 2MiB"
-    .value=${config.maxMessageBytes > 0 ? size(config.maxMessageBytes) : ''}></label>
+    .value=${sizeValue(config.maxMessageBytes)}></label>
   <label>Refuse timestamps older than <input name="timestampBeforeMax" placeholder="no limit, or 7d" .value=${spanValue(config.timestampBeforeMax)}></label>
   <label>Refuse timestamps ahead by more than <input name="timestampAfterMax" placeholder="no limit, or 1h" .value=${spanValue(config.timestampAfterMax)}></label>
   <label class="check"><input type="checkbox" name="stampAppendTime" ?checked=${Boolean(config.stampAppendTime)}> Use the time of the append as the timestamp</label>
   <label class="check"><input type="checkbox" name="kafkaPartitioner" ?checked=${hasKafkaPartitioner(config)} ?disabled=${exists(config)}>
     Place keys as Kafka's producers do (cannot be changed later)</label>`;
 
-/** The settings that differ from what the topic has, as a request needs them. */
+/** The settings that differ from what the topic has, as a request needs them. The node reads durations and sizes as they were typed. */
 export function changedSettings(values, config = {}) {
   const changed = {};
   const set = (name, now, before, wanted) => {
@@ -40,19 +43,13 @@ export function changedSettings(values, config = {}) {
       changed[name] = wanted;
     }
   };
-  const retainFor = parseSpan(values.retainFor);
-  set('retainFor', retainFor, seconds(config.retainFor), retainFor ? `${retainFor}s` : null);
-  const retainBytes = parseBytes(values.retainBytes) ?? 0;
-  set('retainBytes', retainBytes, Number(config.retainBytes ?? 0), String(retainBytes));
-  const dedupWindow = parseSpan(values.dedupWindow);
-  set('dedupWindow', dedupWindow, seconds(config.dedupWindow), dedupWindow ? `${dedupWindow}s` : null);
+  const setLimit = (name, shown) => {
+    const typed = (values[name] ?? '').trim();
+    set(name, typed, shown(config[name]), isNoLimit(typed) ? null : typed);
+  };
+  ['retainFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax'].forEach((name) => setLimit(name, spanValue));
+  ['retainBytes', 'maxMessageBytes'].forEach((name) => setLimit(name, sizeValue));
   set('compaction', Boolean(values.compact), Boolean(config.compaction), values.compact ? {} : null);
-  const maxMessageBytes = parseBytes(values.maxMessageBytes) ?? 0;
-  set('maxMessageBytes', maxMessageBytes, config.maxMessageBytes ?? 0, maxMessageBytes || null);
-  for (const name of ['timestampBeforeMax', 'timestampAfterMax']) {
-    const limit = parseSpan(values[name]);
-    set(name, limit, seconds(config[name]), limit ? `${limit}s` : null);
-  }
   set('stampAppendTime', Boolean(values.stampAppendTime), Boolean(config.stampAppendTime), Boolean(values.stampAppendTime));
   if (!exists(config) && values.kafkaPartitioner) {
     changed.partitioner = 'KAFKA';
@@ -62,15 +59,16 @@ export function changedSettings(values, config = {}) {
 
 /** The options of the command line for the same settings. */
 export function settingsOptions(changed) {
-  const time = (value) => (value === undefined ? undefined : value === null ? '0s' : span(seconds(value)));
+  const time = (value) => (value === null ? '0s' : value);
+  const amount = (value) => (value === null ? '0' : value);
   return {
     'retain-for': time(changed.retainFor),
-    'retain-bytes': changed.retainBytes === undefined ? undefined : size(Number(changed.retainBytes)),
+    'retain-bytes': amount(changed.retainBytes),
     'dedup-window': time(changed.dedupWindow),
     compact: Boolean(changed.compaction),
     'no-compact': changed.compaction === null,
     partitioner: changed.partitioner?.toLowerCase(),
-    'max-message-bytes': changed.maxMessageBytes === undefined ? undefined : size(changed.maxMessageBytes ?? 0),
+    'max-message-bytes': amount(changed.maxMessageBytes),
     'timestamp-before-max': time(changed.timestampBeforeMax),
     'timestamp-after-max': time(changed.timestampAfterMax),
     'stamp-append-time': changed.stampAppendTime === true,

@@ -4,7 +4,7 @@ import { holdfast } from '../lib/command.js';
 import { ask } from '../lib/dialog.js';
 import { count, counted, duration, perSecond, seconds } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
-import { movePlan, position, positionFields } from '../lib/seek.js';
+import { movePlan, positionFields } from '../lib/seek.js';
 import { badge, empty, figure, table } from '../lib/table.js';
 
 /** @param {import('../lib/page.js').Page} page */
@@ -73,7 +73,7 @@ const memberColumns = [
 function seek(name, partitions, done) {
   const topics = [...new Set(partitions.map((one) => one.partition.topic))];
   const send = ({ topic, to }, planOnly) =>
-    post('/v1/consumerGroups:seek', { name, targets: [{ topic, to: position(to) }], planOnly });
+    post('/v1/consumerGroups:seek', { name, targets: [{ topic, to }], planOnly });
   ask({
     title: `Move ${name}`,
     fields: html`
