@@ -19,8 +19,11 @@ import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.text.TextEncoding;
+import io.holdfast.text.TextFile;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -198,9 +201,8 @@ public final class QuickstartCommand implements Callable<Integer> {
             JdkText.forEach(wantsMore);
             return;
         }
-        try (BufferedReader lines = file.equals("-")
-                ? new BufferedReader(new InputStreamReader(System.in, UTF_8))
-                : Files.newBufferedReader(Path.of(file))) {
+        try (InputStream in = file.equals("-") ? System.in : TextFile.open(Path.of(file));
+                BufferedReader lines = new BufferedReader(new InputStreamReader(TextEncoding.asUtf8(in, file), UTF_8))) {
             String line = lines.readLine();
             while (line != null && wantsMore.test(line)) {
                 line = lines.readLine();

@@ -77,7 +77,7 @@ public final class YamlFile {
             String start = e.getContextMark() == null
                     ? ""
                     : " (" + e.getContext() + " from line " + line(e.getContextMark()) + ")";
-            throw file.wrong(e.getProblemMark(), "not valid YAML: " + e.getProblem() + start);
+            throw file.wrong(e.getProblemMark(), "not valid YAML: " + e.getProblem() + start + falseSpace(text, e.getProblemMark()));
         } catch (ReaderException e) {
             long line = 1
                     + text.codePoints()
@@ -89,6 +89,15 @@ public final class YamlFile {
         } catch (YAMLException e) {
             throw new ConfigException(name + " is not valid YAML: " + e.getMessage());
         }
+    }
+
+    /** Text from web pages has no-break spaces, which look right and are letters to YAML. The parser can fail a line later. */
+    private static String falseSpace(String text, Mark problem) {
+        boolean isNear = text.lines()
+                .limit(line(problem))
+                .skip(Math.max(0, line(problem) - 2))
+                .anyMatch(line -> line.contains("\u00a0"));
+        return isNear ? "; replace the no-break space (U+00A0) in or before this line" : "";
     }
 
     private List<ObjectNode> documents() {

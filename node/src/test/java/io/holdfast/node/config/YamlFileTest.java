@@ -31,6 +31,7 @@ class YamlFileTest {
         assertRefused("a: !env HOME", "tag !env");
         assertRefused("a: &x [*x]", "anchor &x");
         assertRefused("a: {{ .Values.a }}", "must be plain text");
+        assertRefused("a:\n  b:\u00a01\n  c: 2", "no-break space");
         assertRefused("a=1", "NAME: VALUE");
     }
 
