@@ -202,7 +202,8 @@ public final class QuickstartCommand implements Callable<Integer> {
             return;
         }
         try (InputStream in = file.equals("-") ? System.in : TextFile.open(Path.of(file));
-                BufferedReader lines = new BufferedReader(new InputStreamReader(TextEncoding.asUtf8(in, file), UTF_8))) {
+                BufferedReader lines =
+                        new BufferedReader(new InputStreamReader(TextEncoding.asUtf8(in, file), UTF_8))) {
             String line = lines.readLine();
             while (line != null && wantsMore.test(line)) {
                 line = lines.readLine();

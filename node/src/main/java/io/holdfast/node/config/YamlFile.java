@@ -77,7 +77,9 @@ public final class YamlFile {
             String start = e.getContextMark() == null
                     ? ""
                     : " (" + e.getContext() + " from line " + line(e.getContextMark()) + ")";
-            throw file.wrong(e.getProblemMark(), "not valid YAML: " + e.getProblem() + start + falseSpace(text, e.getProblemMark()));
+            throw file.wrong(
+                    e.getProblemMark(),
+                    "not valid YAML: " + e.getProblem() + start + falseSpace(text, e.getProblemMark()));
         } catch (ReaderException e) {
             long line = 1
                     + text.codePoints()
