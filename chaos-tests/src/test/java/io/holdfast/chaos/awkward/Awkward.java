@@ -2,8 +2,13 @@ package io.holdfast.chaos.awkward;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -46,6 +51,13 @@ final class Awkward {
             -1_001L,
             -62_135_596_800_001L,
             Long.MIN_VALUE);
+    private static final List<Duration> DURATIONS = List.of(
+            Duration.ofSeconds(1),
+            Duration.ofMillis(1_001),
+            Duration.ofMillis(86_399_999),
+            Duration.ofDays(7),
+            Duration.ofMillis(1L << 32),
+            Duration.ofDays(365_000));
 
     private final Random random;
     private int topics;
@@ -61,6 +73,36 @@ final class Awkward {
     /** A name that no earlier call has returned. */
     String topic() {
         return one(TOPICS) + topics++ + (random.nextInt(4) == 0 ? "y".repeat(200) : one(TOPICS));
+    }
+
+    /** Different names: each awkward text, some pairs of them, and the longest name. */
+    List<String> groups() {
+        Set<String> names = new LinkedHashSet<>(TEXTS);
+        Stream.generate(this::text).limit(20).forEach(names::add);
+        names.add("ü".repeat(16_383) + "g");
+        List<String> shuffled = new ArrayList<>(names);
+        Collections.shuffle(shuffled, random);
+        return shuffled;
+    }
+
+    /** Text to store with an offset. */
+    String metadata() {
+        return one(List.of("", "語".repeat(4096), text(), text(), text()));
+    }
+
+    Settings settings() {
+        return new Settings(
+                oneOrNull(DURATIONS),
+                oneOrNull(List.of(1L, 1_000L, 1_025L, 1L << 31, (1L << 53) - 1)),
+                random.nextInt(6) == 0 ? Duration.ZERO : oneOrNull(DURATIONS),
+                oneOrNull(List.of(0, 1, 1_000, 1_048_588)),
+                random.nextBoolean(),
+                random.nextInt(6) == 0 ? Duration.ZERO : oneOrNull(DURATIONS),
+                oneOrNull(List.of("1", "010", "9223372036854775807")));
+    }
+
+    private <T> T oneOrNull(List<T> choices) {
+        return random.nextInt(3) == 0 ? null : one(choices);
     }
 
     List<Content> records(int count, LongPredicate takesTime) {

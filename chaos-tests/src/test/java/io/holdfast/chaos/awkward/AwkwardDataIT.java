@@ -2,7 +2,9 @@ package io.holdfast.chaos.awkward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.awkward.AdminDoor.Committed;
 import io.holdfast.cli.Main;
 import io.holdfast.client.DeadLetters;
 import io.holdfast.client.HoldfastClient;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AwkwardDataIT {
     private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
     private static final int RECORDS = 40;
+    private static final int TOPICS = 12;
 
     private static EmbeddedNode node;
     private static EmbeddedNode restored;
@@ -142,14 +146,76 @@ class AwkwardDataIT {
         assertThat(again).as("seed %d", SEED).containsExactlyInAnyOrderElementsOf(written);
     }
 
+    @Test
+    void shouldShowGroupsAndSettingsUnchangedThroughEveryProtocol() throws Exception {
+        String read = newTopic();
+        try (JavaDoor door = new JavaDoor(node)) {
+            door.write(read, awkward.records(RECORDS, time -> true));
+        }
+        Map<String, Committed> groups = new HashMap<>();
+        Map<String, Settings> topics = new HashMap<>();
+        List<AdminDoor> doors = new ArrayList<>();
+        List<AdminDoor> restoredDoors = new ArrayList<>();
+        // Only a whole backup restores consumer groups, and it needs an empty cluster.
+        EmbeddedNode empty = EmbeddedNode.start();
+        try {
+            doors.addAll(adminDoors(node));
+            restoredDoors.addAll(adminDoors(empty));
+            for (String group : awkward.groups()) {
+                Committed committed = new Committed(groups.size() % RECORDS, awkward.metadata());
+                doors.get(groups.size() % doors.size()).commit(group, read, committed);
+                groups.put(group, committed);
+            }
+            while (topics.size() < TOPICS) {
+                String topic = awkward.topic();
+                Settings settings = awkward.settings();
+                doors.get(topics.size() % doors.size()).createTopic(topic, settings);
+                topics.put(topic, settings);
+            }
+
+            backUpAndRestore(empty);
+
+            for (AdminDoor door : Iterables.concat(doors, restoredDoors)) {
+                String who = door.getClass().getSimpleName() + (doors.contains(door) ? "" : ", restored");
+                assertThat(door.groups()).as("%s, seed %d", who, SEED).isEqualTo(groups.keySet());
+                for (Map.Entry<String, Committed> group : groups.entrySet()) {
+                    assertThat(door.committed(group.getKey(), read))
+                            .as("%s, group '%.100s', seed %d", who, group.getKey(), SEED)
+                            .isEqualTo(group.getValue());
+                }
+                for (Map.Entry<String, Settings> topic : topics.entrySet()) {
+                    assertThat(door.settings(topic.getKey()))
+                            .as("%s, seed %d", who, SEED)
+                            .isEqualTo(topic.getValue());
+                }
+            }
+            for (String group : groups.keySet()) {
+                awkward.one(doors).deleteGroup(group);
+            }
+            assertThat(client.consumerGroups().list()).as("seed %d", SEED).isEmpty();
+        } finally {
+            Iterables.concat(doors, restoredDoors).forEach(AdminDoor::close);
+            empty.close();
+        }
+    }
+
+    private static List<AdminDoor> adminDoors(EmbeddedNode to) {
+        return List.of(new JavaAdminDoor(to), new HttpAdminDoor(to), new KafkaAdminDoor(to));
+    }
+
     private static String newTopic() {
         return client.topics().create(awkward.topic(), 1, 1).name();
     }
 
     private void backUpAndRestore(String topic) {
+        backUpAndRestore(restored, "--topic=" + topic);
+    }
+
+    private void backUpAndRestore(EmbeddedNode into, String... options) {
         assertThat(Main.execute("backup", "create", backup.toString(), "-a", node.address()))
                 .isZero();
-        assertThat(Main.execute("backup", "restore", backup.toString(), "--topic=" + topic, "-a", restored.address()))
-                .isZero();
+        List<String> restore = new ArrayList<>(List.of("backup", "restore", backup.toString(), "-a", into.address()));
+        restore.addAll(List.of(options));
+        assertThat(Main.execute(restore.toArray(String[]::new))).as("seed %d", SEED).isZero();
     }
 }
