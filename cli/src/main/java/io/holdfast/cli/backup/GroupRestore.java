@@ -63,14 +63,14 @@ final class GroupRestore {
         }
     }
 
-    private void attempt(String group, List<String> topics, Runnable restore) {
+    private void attempt(String what, List<String> topics, Runnable restore) {
         try {
             restore.run();
         } catch (HoldfastException e) {
             if (e.isRetryable()) {
                 throw e;
             } // the cluster is not available, so each further group would wait as long
-            failures.add(group + ": " + e.getMessage());
+            failures.add(what + ": " + e.getMessage());
             incomplete.addAll(topics);
         }
     }
@@ -182,16 +182,17 @@ final class GroupRestore {
         }
     }
 
-    /** Whether a topic may get its settings. It may not if they would delete records that a failed group needs. */
-    boolean allowsSettings(String topic, TopicConfig config) {
-        if (!incomplete.contains(topic) || (config.settled() == SettledRetention.KEEP && !config.protectUnsettled())) {
-            return true;
+    /** Gives a topic its settings, unless they would delete records that a failed group needs. A refusal does not stop other topics. */
+    void restoreSettings(String topic, TopicConfig config) {
+        String what = "the settings of topic " + topic;
+        if (incomplete.contains(topic) && (config.settled() != SettledRetention.KEEP || config.protectUnsettled())) {
+            failures.add(what + ", which would delete records of these groups");
+        } else {
+            attempt(what, List.of(), () -> client.topics().update(topic, config));
         }
-        failures.add("the settings of topic " + topic + ", which would delete records of these groups");
-        return false;
     }
 
-    /** @throws IOException if a group was not restored */
+    /** @throws IOException if a group or the settings of a topic were not restored */
     void checkComplete() throws IOException {
         if (!failures.isEmpty()) {
             throw new IOException(

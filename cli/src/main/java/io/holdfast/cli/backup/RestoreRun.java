@@ -6,7 +6,9 @@ import io.holdfast.cli.backup.Snapshot.Keys;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.declare.ConfigText;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.PartitionKeys;
 import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
@@ -98,21 +100,33 @@ final class RestoreRun {
         Parallel.run(tasks);
         GroupRestore groups = new GroupRestore(client, choice);
         for (TopicPart topic : choice.parts()) {
-            String name = choice.newName(topic.name());
-            waiting(topic, name)
-                    .restore(topic.partitions().stream().map(Range::end).toList());
+            restoreScheduled(topic);
             groups.restoreQueueGroups(topic, ends);
         }
         if (choice.consumerGroups()) {
             groups.restoreConsumerGroups(ends);
         }
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
-            String name = choice.newName(topic.name());
-            if (groups.allowsSettings(name, config(topic))) {
-                client.topics().update(name, config(topic));
-            }
+            groups.restoreSettings(choice.newName(topic.name()), config(topic));
         }
         groups.checkComplete();
+    }
+
+    /** The topic gets its message size early only if a record needs it: a size that was lowered would refuse older records. */
+    private void restoreScheduled(TopicPart topic) throws IOException {
+        String name = choice.newName(topic.name());
+        WaitingRecords waiting = waiting(topic, name);
+        List<Long> ends = topic.partitions().stream().map(Range::end).toList();
+        try {
+            waiting.restore(ends);
+        } catch (HoldfastException e) {
+            Integer bytes = config(topic).maxMessageBytes();
+            if (e.reason() != ErrorReason.RECORD_TOO_LARGE || bytes == null) {
+                throw e;
+            }
+            client.topics().update(name, config -> config.maxMessageBytes(bytes));
+            waiting.restore(ends);
+        }
     }
 
     /** Older backups do not store this. There, the name of the topic tells. */

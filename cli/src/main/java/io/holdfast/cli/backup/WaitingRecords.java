@@ -8,6 +8,7 @@ import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitingRecords {
     private static final int SENT_AT_ONCE = 100;
+    private static final int BYTES_AT_ONCE = 512 << 10;
 
     private final HoldfastClient client;
     private final String topic;
@@ -78,12 +80,28 @@ final class WaitingRecords {
                 .map(ScheduledRecord::record)
                 .filter(record -> !take(content(record), present))
                 .toList();
-        for (int i = 0; i < missing.size(); i += SENT_AT_ONCE) {
-            client.backups()
-                    .publish(
-                            TopicPartition.of(topic, partition),
-                            missing.subList(i, Math.min(missing.size(), i + SENT_AT_ONCE)));
+        for (int from = 0, to; from < missing.size(); from = to) {
+            to = endOfRequest(missing, from);
+            client.backups().publish(TopicPartition.of(topic, partition), missing.subList(from, to));
         }
+    }
+
+    /** A request has at least one record. */
+    private static int endOfRequest(List<ProducerRecord> records, int from) {
+        int to = from + 1;
+        long bytes = bytes(records.get(from));
+        while (to < Math.min(records.size(), from + SENT_AT_ONCE)) {
+            bytes += bytes(records.get(to));
+            if (bytes > BYTES_AT_ONCE) {
+                break;
+            }
+            to++;
+        }
+        return to;
+    }
+
+    private static long bytes(ProducerRecord one) {
+        return new LogRecord(one.timestampMs(), one.key(), one.value(), one.headers()).sizeInBytes();
     }
 
     private static boolean take(Content record, Map<Content, Integer> from) {
