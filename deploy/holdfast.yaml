@@ -136,9 +136,12 @@ limits:
   partitions-per-topic: 10000
 
 groups:
+  # Number of consumer groups in each of their 8 shards. The node that leads a full shard refuses new groups. 0: one for each
+  # 32 KiB of the JVM's heap, but 5,000 to 25,000.
+  per-shard: 0
   # The cluster deletes a consumer group, with its offsets, that has had no members and no commits for this time. The time
   # starts again when another process coordinates the group. A group for which a topic keeps records never expires. 0s: groups
-  # expire only when the cluster is close to its limit of groups.
+  # expire only in a shard that has reached 80% of per-shard.
   idle-expiry: 0s
 
 producers:

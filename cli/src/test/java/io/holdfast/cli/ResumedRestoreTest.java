@@ -165,18 +165,29 @@ class ResumedRestoreTest {
         Path folder = directory.resolve("backups");
         try (Node node = OneNode.start(directory.resolve("data"), HOST);
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            client.topics().create("a", TopicConfig.builder().maxMessageBytes(1_234_567).build());
-            client.topics().create("t", TopicConfig.builder().maxMessageBytes(2_000_000).retainFor(Duration.ofDays(7)).build());
+            client.topics()
+                    .create(
+                            "a",
+                            TopicConfig.builder().maxMessageBytes(1_234_567).build());
+            client.topics()
+                    .create(
+                            "t",
+                            TopicConfig.builder()
+                                    .maxMessageBytes(2_000_000)
+                                    .retainFor(Duration.ofDays(7))
+                                    .build());
             Instant later = Instant.now().plus(Duration.ofDays(1));
             List<Integer> sizes = List.of(900_000, 900_000, 900_000, 900_000, 1_500_000);
             try (Producer producer = client.newProducer()) {
-                sizes.forEach(size -> producer.send(record("x".repeat(size)).withDeliverAt(later)).join());
+                sizes.forEach(size -> producer.send(record("x".repeat(size)).withDeliverAt(later))
+                        .join());
             }
             CommandRun.output("backup", "create", folder.toString(), "-a", node.address());
             List.of("a", "t").forEach(client.topics()::delete);
             replaceInBackup(folder, "1234567", "7654321");
 
-            assertThat(CommandRun.of("backup", "restore", folder.toString(), "-a", node.address()).err())
+            assertThat(CommandRun.of("backup", "restore", folder.toString(), "-a", node.address())
+                            .err())
                     .contains("the settings of topic a: use a max_message_bytes");
 
             assertThat(client.topics().get("t").config().retainFor()).isEqualTo(Duration.ofDays(7));

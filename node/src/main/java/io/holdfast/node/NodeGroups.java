@@ -196,7 +196,7 @@ final class NodeGroups {
                         new RecordCache(RECORD_CACHE_BYTES),
                         threads.requests,
                         Timer.of(threads.timer)),
-                new ConsumerGroupResources(new ImageTopics(state), threads.requests),
+                new ConsumerGroupResources(new ImageTopics(state), threads.requests, base.config.groupsPerShard()),
                 new ScheduleResources(
                         threads.requests,
                         System::currentTimeMillis,

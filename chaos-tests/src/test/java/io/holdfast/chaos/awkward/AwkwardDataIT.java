@@ -216,6 +216,8 @@ class AwkwardDataIT {
                 .isZero();
         List<String> restore = new ArrayList<>(List.of("backup", "restore", backup.toString(), "-a", into.address()));
         restore.addAll(List.of(options));
-        assertThat(Main.execute(restore.toArray(String[]::new))).as("seed %d", SEED).isZero();
+        assertThat(Main.execute(restore.toArray(String[]::new)))
+                .as("seed %d", SEED)
+                .isZero();
     }
 }

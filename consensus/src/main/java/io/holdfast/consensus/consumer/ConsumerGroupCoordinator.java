@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's side of a shard's consumer groups. It receives the heartbeats of members, removes members that have failed, and assigns
@@ -41,6 +42,7 @@ public final class ConsumerGroupCoordinator {
     private final Sessions sessions;
     private final Rebalancer rebalancer;
     private final TopicSource topics;
+    private final int groupsMax;
     private final HeartbeatWaiters waiters = new HeartbeatWaiters();
     private final Rates<GroupPartition> rates = new Rates<>();
     private final ConsumerGroupViews views;
@@ -51,6 +53,7 @@ public final class ConsumerGroupCoordinator {
         this.shard = shard;
         executor = resources.executor();
         topics = resources.topics();
+        groupsMax = resources.groupsMax();
         commands = new GroupCommands(shard, executor, this::applied);
         sessions = new Sessions(shard);
         rebalancer = new Rebalancer(shard, topics, commands);
@@ -90,9 +93,9 @@ public final class ConsumerGroupCoordinator {
         if (!shard.leads()) {
             throw shard.notLeader();
         }
-        ConsumerGroupOperation needed = shard.ask(table -> heartbeat.needs(table, topics));
+        ConsumerGroupOperation needed = shard.ask(table -> needs(heartbeat, table));
         if (needed != null) {
-            return commands.change(table -> heartbeat.needs(table, topics)).thenCompose(result -> {
+            return commands.change(table -> needs(heartbeat, table)).thenCompose(result -> {
                 if (result.getInstanceInUse()) {
                     throw Refusal.of(
                             ErrorReason.ERROR_REASON_INSTANCE_IN_USE,
@@ -112,6 +115,21 @@ public final class ConsumerGroupCoordinator {
             changed.complete(null);
         }
         return changed.thenComposeAsync(ok -> step(heartbeat), executor);
+    }
+
+    private @Nullable ConsumerGroupOperation needs(Heartbeat heartbeat, ConsumerGroupTable table) {
+        ConsumerGroupOperation needed = heartbeat.needs(table, topics);
+        if (needed != null && needed.hasCreate()) {
+            checkRoom(table);
+        }
+        return needed;
+    }
+
+    private void checkRoom(ConsumerGroupTable table) {
+        if (table.size() >= groupsMax) {
+            throw Refusal.invalid("delete unused consumer groups, set groups.idle-expiry, or raise groups.per-shard:"
+                    + " the shard for this group has reached its limit of " + groupsMax + " groups");
+        }
     }
 
     /** Removes a member. Has no effect if the member has already left. */
@@ -181,7 +199,7 @@ public final class ConsumerGroupCoordinator {
     public CompletableFuture<Boolean> create(String group, ConsumerGroupConfig config) {
         return commands.change(table -> {
                     if (table.state(group) == null) {
-                        ConsumerGroupViews.checkRoom(table);
+                        checkRoom(table);
                     }
                     return GroupCommands.operation(group)
                             .setCreate(ConsumerGroupCreate.newBuilder()

@@ -33,6 +33,8 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     /** Highest version of a deleted group. A new group continues from there, so it never repeats the ownership epochs of an earlier one. */
     private long deletedVersion;
 
+    private volatile int size;
+
     @Override
     public ConsumerGroupReply apply(ByteString command, AppliedEntry entry) throws IOException {
         return ConsumerGroupReply.newBuilder()
@@ -57,6 +59,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
         if (operation.hasCreate()) {
             if (state == null) {
                 states.put(name, new ConsumerGroupState(name, operation.getCreate(), deletedVersion, nowMs));
+                size = states.size();
                 dirty.add(name);
             }
             return result.setExists(state != null).build();
@@ -81,6 +84,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
                 if (state.members().isEmpty()) {
                     deletedVersion = Math.max(deletedVersion, state.version());
                     states.remove(name);
+                    size = states.size();
                 } else {
                     result.setHasMembers(true);
                 }
@@ -93,6 +97,11 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     @Nullable
     ConsumerGroupState state(String name) {
         return states.get(name);
+    }
+
+    /** Number of groups. Any thread. */
+    int size() {
+        return size;
     }
 
     Collection<ConsumerGroupState> states() {
@@ -114,6 +123,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     static ConsumerGroupTable of(List<ConsumerGroupRow> rows) {
         ConsumerGroupTable table = new ConsumerGroupTable();
         rows.forEach(row -> table.states.put(row.getName(), ConsumerGroupState.of(row)));
+        table.size = table.states.size();
         return table;
     }
 

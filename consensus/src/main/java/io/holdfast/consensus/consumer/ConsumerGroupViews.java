@@ -20,8 +20,6 @@ import java.util.stream.Collectors;
 
 /** Reports to operators on the state of a shard's consumer groups. Any thread. */
 public final class ConsumerGroupViews {
-    private static final int GROUPS_MAX = 5000;
-
     private final GroupShard shard;
     private final Rates<GroupPartition> rates;
 
@@ -35,19 +33,6 @@ public final class ConsumerGroupViews {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_GROUP_NOT_FOUND,
                 "create consumer group '" + group + "' first, or join it: it does not exist");
-    }
-
-    /** @throws Refusal if the shard has reached its limit of groups */
-    static void checkRoom(ConsumerGroupTable table) {
-        if (table.states().size() >= GROUPS_MAX) {
-            throw Refusal.invalid(
-                    "delete unused consumer groups, or set groups.idle-expiry: the shard for this group has reached its limit of "
-                            + GROUPS_MAX + " groups");
-        }
-    }
-
-    static boolean isCrowded(ConsumerGroupTable table) {
-        return table.states().size() >= GROUPS_MAX * 4 / 5;
     }
 
     /** The ids of the topics that may keep records for a group; none if it does not exist. */

@@ -50,7 +50,6 @@ record Heartbeat(
                 throw ConsumerGroupViews.notFound(request.getGroup());
             }
             checkTopics(topics);
-            ConsumerGroupViews.checkRoom(table);
             return operation
                     .setCreate(
                             ConsumerGroupCreate.newBuilder().setConfig(config).setNextTopicId(topics.nextTopicId()))

@@ -70,9 +70,9 @@ public final class ReplicaConsumerGroups extends ReplicaLeadership implements Re
                                 .toList());
     }
 
-    /** Whether the shard is close to its limit of groups. Does not activate the partition. */
-    public boolean isCrowded() {
-        return replica().ask(ConsumerGroupTable.TYPE, ConsumerGroupViews::isCrowded);
+    /** Number of groups. Does not activate the partition, and loads a hibernated one only once. */
+    public long size() {
+        return replica().number(ConsumerGroupTable.TYPE, ConsumerGroupTable::size);
     }
 
     /** Asks the table of an open replica. */

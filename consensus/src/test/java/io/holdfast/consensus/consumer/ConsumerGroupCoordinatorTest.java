@@ -1,18 +1,23 @@
 package io.holdfast.consensus.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.HeartbeatRequest;
+import io.holdfast.v1.HeartbeatResponse;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ConsumerGroupCoordinatorTest {
+    private static final int GROUPS_MAX = 5_001;
+
     private final FakeShard shard = new FakeShard();
     private final ConsumerGroupCoordinator coordinator =
-            new ConsumerGroupCoordinator(shard, new ConsumerGroupResources(new OneTopic(), Runnable::run));
+            new ConsumerGroupCoordinator(shard, new ConsumerGroupResources(new OneTopic(), Runnable::run, GROUPS_MAX));
 
-    private void join() {
+    private CompletableFuture<HeartbeatResponse> join() {
         HeartbeatRequest request = HeartbeatRequest.newBuilder()
                 .setGroup("g")
                 .setMemberId("m")
@@ -20,7 +25,7 @@ class ConsumerGroupCoordinatorTest {
                 .setCreateWith(ConsumerGroupConfig.getDefaultInstance())
                 .addTopics(OneTopic.NAME)
                 .build();
-        coordinator.heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, false, 0);
+        return coordinator.heartbeat(request, ConsumerGroupConfig.getDefaultInstance(), true, false, 0);
     }
 
     @Test
@@ -46,6 +51,20 @@ class ConsumerGroupCoordinatorTest {
         shard.leads = false;
         coordinator.tick();
         assertThat(coordinator.isActive()).isFalse();
+    }
+
+    @Test
+    void shouldRefuseNewGroupsOnlyAtTheConfiguredLimit() {
+        ConsumerGroupConfig config = ConsumerGroupConfig.getDefaultInstance();
+        for (int i = 0; i < GROUPS_MAX; i++) {
+            coordinator.create("g" + i, config).join();
+        }
+
+        assertThatThrownBy(() -> coordinator.create("g", config).join()).hasMessageContaining("groups.per-shard");
+        assertThatThrownBy(() -> join().join()).hasMessageContaining("groups.per-shard");
+
+        coordinator.delete("g0").join();
+        assertThat(coordinator.create("g", config).join()).isTrue();
     }
 
     @Test

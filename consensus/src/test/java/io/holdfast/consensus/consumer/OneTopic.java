@@ -7,7 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster whose only topic is {@link #NAME}. */
-final class OneTopic implements TopicSource {
+public final class OneTopic implements TopicSource {
     static final String NAME = "t";
 
     int partitions = 1;

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
+import io.holdfast.consensus.consumer.OneTopic;
 import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
@@ -85,7 +86,7 @@ public final class SinglePartition implements Closeable {
                 timer,
                 new PartitionComponents(
                         new QueueResources(null, new RecordCache(1), timer, (task, delay) -> {}),
-                        new ConsumerGroupResources(null, timer),
+                        new ConsumerGroupResources(new OneTopic(), timer, 100),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
     }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param httpHosts further names by which the HTTP port is reached, in lower case
  * @param initialNodes addresses for other nodes, by node id
  * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one
+ * @param groupsPerShard most consumer groups in one of their shards
  * @param groupIdleExpiry zero if unused consumer groups do not expire
  * @param kafkaPort 0 for none
  * @param kafkaCreatesTopics whether a topic that a Kafka client names is created if it does not exist
@@ -53,6 +54,7 @@ public record NodeConfig(
         long segmentBytesMax,
         int payloadReaderThreads,
         long diskFreeBytesMin,
+        int groupsPerShard,
         Duration groupIdleExpiry,
         Duration scrubInterval,
         long scrubBytesPerSecond,
@@ -68,6 +70,13 @@ public record NodeConfig(
     private static final int OPEN_MIN = 16;
     /** Number of open groups for which a processor has enough time. With 190, three nodes on two processors never finished an election. */
     private static final long OPEN_PER_PROCESSOR = 96;
+
+    /** A node can have all 8 shards, so this is 4 KiB for each group. One with few offsets needs about a quarter of that. */
+    private static final long HEAP_BYTES_PER_GROUP_OF_SHARD = 32 << 10;
+
+    private static final int GROUPS_PER_SHARD_MIN = 5_000;
+    /** Each page of a list of groups reads all of them. */
+    private static final int GROUPS_PER_SHARD_MAX = 25_000;
 
     /** Limits for client requests, in bytes unless stated otherwise. */
     public record Limits(
@@ -166,6 +175,9 @@ public record NodeConfig(
                 read.size(Setting.STORAGE_SEGMENT_SIZE, 64 << 10, 1 << 30),
                 read.integer(Setting.STORAGE_READER_THREADS, 1, 1024),
                 read.longSize(Setting.STORAGE_DISK_FREE_MIN),
+                groupsPerShard(
+                        read.integer(Setting.GROUPS_PER_SHARD, 0, 250_000),
+                        Runtime.getRuntime().maxMemory()),
                 read.duration(Setting.GROUPS_IDLE_EXPIRY),
                 read.duration(Setting.STORAGE_SCRUB_INTERVAL),
                 read.longSize(Setting.STORAGE_SCRUB_RATE),
@@ -265,6 +277,15 @@ public record NodeConfig(
         long buffered = DirectMemory.max() / 2 / batchBytes;
         long served = OPEN_PER_PROCESSOR * Runtime.getRuntime().availableProcessors();
         return (int) Math.max(OPEN_MIN, Math.min(buffered, served));
+    }
+
+    /** The configured number. Without one, as many groups as the heap has room for. */
+    static int groupsPerShard(int configured, long heapBytes) {
+        if (configured > 0) {
+            return configured;
+        }
+        long fitting = heapBytes / HEAP_BYTES_PER_GROUP_OF_SHARD;
+        return (int) Math.max(GROUPS_PER_SHARD_MIN, Math.min(fitting, GROUPS_PER_SHARD_MAX));
     }
 
     public String apiAddress() {

@@ -54,6 +54,7 @@ public enum Setting {
     PRODUCERS_IDLE_EXPIRY("producers.idle-expiry", "24h"),
     PRODUCERS_NAMED_IDLE_EXPIRY("producers.named-idle-expiry", "720h"),
     PRODUCERS_PER_PARTITION("producers.per-partition", "10000"),
+    GROUPS_PER_SHARD("groups.per-shard", "0"),
     GROUPS_IDLE_EXPIRY("groups.idle-expiry", "0s"),
     SECURITY("security", ""),
     SECURITY_CERTIFICATES("security.certificates", ""),

@@ -1,7 +1,9 @@
 package io.holdfast.node.consumer;
 
+import com.google.common.collect.Sets;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.UnusedGroup;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
@@ -27,6 +29,7 @@ final class GroupExpiry implements AutoCloseable {
     private final LocalShards local;
     private final OutsideMembers outside;
     private final Duration expiry;
+    private final int crowdedFrom;
     private final Map<GroupId, IdleGroups> idle = new HashMap<>();
     private final RepeatedTask rounds;
 
@@ -36,6 +39,7 @@ final class GroupExpiry implements AutoCloseable {
         this.local = local;
         this.outside = outside;
         this.expiry = node.config().groupIdleExpiry();
+        this.crowdedFrom = node.config().groupsPerShard() * 4 / 5;
         rounds = new RepeatedTask(this::round, ROUND_MS, node.executor(), node.timer());
     }
 
@@ -55,27 +59,31 @@ final class GroupExpiry implements AutoCloseable {
     }
 
     private List<UnusedGroup> expired(GroupId shard, PartitionReplica replica) {
-        boolean isCrowded = replica.consumerGroups().isCrowded();
+        boolean isCrowded = replica.consumerGroups().size() >= crowdedFrom;
         if (expiry.isZero() && !isCrowded) {
             idle.remove(shard);
             return List.of();
         }
+        MetadataImage image = state.image();
         List<UnusedGroup> unused = replica.consumerGroups().unused().stream()
-                .filter(group -> !outside.areIn(group.name()) && !hasKeptRecords(group))
+                .filter(group -> !outside.areIn(group.name()) && mayExpire(group, image))
                 .toList();
         return idle.computeIfAbsent(shard, same -> new IdleGroups(expiry))
-                .expired(unused, this::hasOffsets, isCrowded, System.nanoTime());
+                .expired(unused, group -> hasOffsets(group, image), isCrowded, System.nanoTime());
     }
 
-    private boolean hasKeptRecords(UnusedGroup group) {
-        return group.readTopicIds().stream()
-                .map(id -> state.image().topic(id))
-                .filter(Objects::nonNull)
-                .anyMatch(GroupAccess::keepsRecordsForGroups);
+    /** Not if a topic keeps records for the group. A topic that is newer than this node's metadata may do so. */
+    static boolean mayExpire(UnusedGroup group, MetadataImage image) {
+        return Sets.union(group.readTopicIds(), group.committedTopicIds()).stream()
+                        .allMatch(id -> id < image.nextTopicId())
+                && group.readTopicIds().stream()
+                        .map(id -> image.topic(id))
+                        .filter(Objects::nonNull)
+                        .noneMatch(GroupAccess::keepsRecordsForGroups);
     }
 
-    private boolean hasOffsets(UnusedGroup group) {
-        return group.committedTopicIds().stream().anyMatch(id -> state.image().topic(id) != null);
+    private static boolean hasOffsets(UnusedGroup group, MetadataImage image) {
+        return group.committedTopicIds().stream().anyMatch(id -> image.topic(id) != null);
     }
 
     private void delete(GroupId shard, UnusedGroup group) {

@@ -169,6 +169,14 @@ class ConfigSourceTest {
     }
 
     @Test
+    void shouldLimitConsumerGroupsByTheHeapUnlessConfigured() {
+        assertThat(NodeConfig.groupsPerShard(0, 64L << 20)).isEqualTo(5_000);
+        assertThat(NodeConfig.groupsPerShard(0, 512L << 20)).isEqualTo(16_384);
+        assertThat(NodeConfig.groupsPerShard(0, Long.MAX_VALUE)).isEqualTo(25_000);
+        assertThat(load("groups.per-shard=100000").groupsPerShard()).isEqualTo(100_000);
+    }
+
+    @Test
     void shouldSayWhichSettingIsWrongAndWhatWouldBeRight() {
         assertThatThrownBy(() -> load("raft.election-timeout-min=fast"))
                 .hasMessageContaining("raft.election-timeout-min")

@@ -73,7 +73,7 @@ class LocalReplicasTest {
                 timer,
                 new PartitionComponents(
                         new QueueResources(null, new RecordCache(1), timer, (task, delay) -> {}),
-                        new ConsumerGroupResources(null, timer),
+                        new ConsumerGroupResources(null, timer, 100),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
         replicas = new LocalReplicas(raft, partitions, identity, state, 10, new PartitionReplica.Activator() {

@@ -217,7 +217,12 @@ public final class KafkaPermissions {
     /** @param isAllowed whether the same principal gets, or has, another operation on the same resource */
     private static void checkNotWider(ResourceType type, AclOperation operation, Predicate<AclOperation> isAllowed) {
         if (operation == AclOperation.DESCRIBE_CONFIGS) {
-            if (Stream.of(AclOperation.DESCRIBE, AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE, AclOperation.ALTER)
+            if (Stream.of(
+                            AclOperation.DESCRIBE,
+                            AclOperation.READ,
+                            AclOperation.WRITE,
+                            AclOperation.DELETE,
+                            AclOperation.ALTER)
                     .noneMatch(isAllowed)) {
                 throw wider("DESCRIBE", operation, "shows more than settings");
             }
