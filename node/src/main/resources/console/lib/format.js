@@ -90,21 +90,6 @@ export const clock = (value) => new Date(value).toLocaleTimeString('en-GB');
 /** READY becomes "ready". */
 export const words = (name) => name.toLowerCase().replaceAll('_', ' ');
 
-/**
- * A time span as people type it, in seconds.
- * @returns {number | undefined} undefined for an empty text
- */
-export function parseSpan(text = '') {
-  if (text.trim() === '') {
-    return undefined;
-  }
-  const parts = /^(\d+)\s*(ms|s|m|h|d)$/.exec(text.trim());
-  if (!parts) {
-    throw new Error(`Write a time such as 90s, 5m, 24h or 7d: “${text}” is not one.`);
-  }
-  return Number(parts[1]) * { ms: 0.001, s: 1, m: 60, h: 3_600, d: 86_400 }[parts[2]];
-}
-
 /** The form of a size that the command line understands. */
 export function size(number) {
   const [unit, factor] = [['GiB', 1024 ** 3], ['MiB', 1024 ** 2], ['KiB', 1024]]

@@ -10,22 +10,6 @@ export const positionFields = html`
   <p class="muted">A time without a zone is in ${ZONE}.</p>
   <datalist id="positions"><option value="earliest"><option value="latest"><option value="1h">an hour ago</option><option value="1d">a day ago</option></datalist>`;
 
-/** @param {string} text earliest, latest, @OFFSET, an age or a time @returns {object} the same for the API */
-export function position(text) {
-  if (text === 'earliest' || text === 'latest') {
-    return { [text]: true };
-  }
-  if (text.startsWith('@')) {
-    return { offset: text.slice(1) };
-  }
-  const age = /^(\d+) *(ms|s|m|h|d)$/.exec(text);
-  const time = age ? new Date(Date.now() - age[1] * { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 }[age[2]]) : new Date(text);
-  if (Number.isNaN(time.getTime())) {
-    throw new Error(`Write earliest, latest, @OFFSET, an age such as 1h, or a time: “${text}” is none of them.`);
-  }
-  return { time: time.toISOString() };
-}
-
 /**
  * What a move of a group means.
  * @param {{name: string, from?: string, to: string}[]} moves one per partition
