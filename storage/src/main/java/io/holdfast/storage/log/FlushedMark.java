@@ -31,11 +31,6 @@ public final class FlushedMark implements Closeable {
         this.folder = folder;
     }
 
-    /** Whether the folder has a mark, even an unreadable one. */
-    public static boolean exists(Path folder) {
-        return Files.exists(folder.resolve(NAME));
-    }
-
     /** The stored index; {@link #NONE} if there is none or it is unreadable. */
     public static long read(Path folder) throws IOException {
         Path file = folder.resolve(NAME);

@@ -32,6 +32,11 @@ final class FlushedUpdates {
     static void check(Path directory) throws IOException, RocksDBException {
         long flushed = FlushedMark.read(directory);
         if (flushed == FlushedMark.NONE) {
+            try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
+                for (Path log : logs) {
+                    new UnmarkedLog(directory, log).check();
+                }
+            }
             return;
         }
         if (!Files.exists(directory.resolve("CURRENT"))) {

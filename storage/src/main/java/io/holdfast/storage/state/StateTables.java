@@ -28,7 +28,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
-import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -105,10 +104,6 @@ public final class StateTables implements Closeable {
         StateTables tables;
         try {
             FlushedUpdates.check(directory);
-            if (!FlushedMark.exists(
-                    directory)) { // nothing says what was flushed, so only the last update may be incomplete
-                options.database().setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
-            }
             RocksDB db = RocksDB.open(options.database(), directory.toString(), options.families(), handles);
             tables = new StateTables(directory, options, db, handles);
         } catch (RocksDBException e) {
@@ -278,7 +273,10 @@ public final class StateTables implements Closeable {
         write(update, synced);
     }
 
-    /** Applies the update, which is on disk after a later {@link #write} has returned. A crash before that may undo it. */
+    /**
+     * Applies an update of {@link Table#COMPONENTS}, which is on disk after a later {@link #write} has returned. A crash before that may
+     * undo it.
+     */
     public void writeAhead(Update update) throws IOException {
         write(update, unsynced);
     }

@@ -135,6 +135,58 @@ class StateTablesTest {
         }
     }
 
+    @Test
+    void shouldOpenTablesOfAVersionWithoutAMarkAfterAPowerFailure() throws Exception {
+        List<String> written = writeOverRestarts();
+        int flushedBytes;
+        try (StateTables tables = open()) {
+            tables.write(new Update().put(Table.NODE, bytes("k"), bytes("flushed")));
+            flushedBytes = (int) Files.size(writeAheadLog());
+            for (int i = 0; i < 40; i++) {
+                tables.writeAhead(new Update()
+                        .delete(Table.COMPONENTS, bytes("x"))
+                        .deletePrefix(Table.COMPONENTS, bytes("w"))
+                        .put(Table.COMPONENTS, bytes("y" + i), bytes("v".repeat(1000))));
+            }
+            tables.write(new Update().put(Table.CHECKPOINTS, bytes("c"), bytes("the power fails during its flush")));
+        }
+        Files.delete(directory.resolve("state/flushed"));
+        Map<Path, byte[]> intact = files();
+
+        for (int lostPage : List.of(0, 3, 7, 8)) {
+            restore(intact);
+            zero(Math.max(flushedBytes, lostPage * 4096), (lostPage + 1) * 4096);
+
+            try (StateTables tables = open()) {
+                assertThat(rows(tables, "k")).isEqualTo(written);
+                assertThat(tables.get(Table.NODE, bytes("k"))).isEqualTo(bytes("flushed"));
+                assertThat(tables.get(Table.CHECKPOINTS, bytes("c"))).isNull();
+            }
+        }
+    }
+
+    @Test
+    void shouldNotTakeZerosBeforeAFlushForAPowerFailure() throws Exception {
+        try (StateTables tables = open()) {
+            for (int i = 0; i < 5; i++) {
+                tables.write(new Update()
+                        .put(Table.COMPONENTS, bytes("k"), bytes("v".repeat(1000)))
+                        .put(Table.CHECKPOINTS, bytes("c"), bytes("v")));
+            }
+        }
+        Files.delete(directory.resolve("state/flushed"));
+
+        zero(0, 512);
+
+        assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
+    }
+
+    private void zero(int from, int until) throws IOException {
+        byte[] log = Files.readAllBytes(writeAheadLog());
+        Arrays.fill(log, from, until, (byte) 0);
+        Files.write(writeAheadLog(), log);
+    }
+
     /** Leaves rows in table files and in the write-ahead log. */
     private List<String> writeOverRestarts() throws IOException {
         List<String> written = new ArrayList<>();
