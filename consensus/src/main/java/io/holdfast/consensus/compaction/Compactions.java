@@ -9,6 +9,8 @@ import java.util.List;
 
 /** Encodes and decodes compaction entries, and computes their effect on a partition's state. */
 public final class Compactions {
+    static final int PASSES_MAX = 1000;
+
     private Compactions() {}
 
     /**
@@ -25,6 +27,11 @@ public final class Compactions {
             end = range.until();
         }
         return command;
+    }
+
+    /** The same entry, which also keeps the state small if tombstones stay for long. */
+    public static CompactCommand limitingPasses(CompactCommand command) {
+        return command.toBuilder().setPassesMax(PASSES_MAX).build();
     }
 
     /** The ranges that an entry removes, in ascending order. */
@@ -52,7 +59,27 @@ public final class Compactions {
         if (to > before.getCompactedTo()) {
             after.addPasses(CompactionPassed.newBuilder().setTo(to).setMs(nowMs));
         }
+        int passesMax = command.getPassesMax();
+        if (passesMax > 0 && after.getPassesCount() > passesMax) {
+            List<CompactionPassed> fewer = joined(after.getPassesList(), passesMax);
+            after.clearPasses().addAllPasses(fewer);
+        }
         return after.build();
+    }
+
+    /** About half of the limit. The tombstones of a pass that is left out go with those of the next one, so never too early. */
+    private static List<CompactionPassed> joined(List<CompactionPassed> passes, int passesMax) {
+        CompactionPassed first = passes.get(0);
+        CompactionPassed last = passes.get(passes.size() - 1);
+        long gapMsMax = 4 * (last.getMs() - first.getMs()) / passesMax;
+        List<CompactionPassed> kept = new ArrayList<>(List.of(first));
+        for (int i = 1; i < passes.size() - 1; i++) {
+            if (passes.get(i + 1).getMs() - kept.get(kept.size() - 1).getMs() > gapMsMax) {
+                kept.add(passes.get(i));
+            }
+        }
+        kept.add(last);
+        return kept;
     }
 
     /**

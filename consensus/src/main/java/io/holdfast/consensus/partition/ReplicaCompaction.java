@@ -3,6 +3,7 @@ package io.holdfast.consensus.partition;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.compaction.CompactionPass;
+import io.holdfast.consensus.compaction.Compactions;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.internal.v1.CompactCommand;
 import io.holdfast.internal.v1.CompactionState;
@@ -44,10 +45,12 @@ public final class ReplicaCompaction implements ReplicaComponent {
     /**
      * Removes superseded records on all replicas.
      *
+     * @param limitsPasses whether to limit the number of passes that the replicas remember. Needs feature level 2
      * @throws IOException if the pass did not finish; records that it removed stay removed, and the next pass continues
      */
-    public void run(CompactionPass.Scope scope, CompactionPass pass) throws IOException, InterruptedException {
-        pass.run(scope, this::write);
+    public void run(CompactionPass.Scope scope, CompactionPass pass, boolean limitsPasses)
+            throws IOException, InterruptedException {
+        pass.run(scope, command -> write(limitsPasses ? Compactions.limitingPasses(command) : command));
     }
 
     /** Supplies a compaction pass with this replica's records. */

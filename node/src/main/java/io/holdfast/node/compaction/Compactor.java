@@ -111,7 +111,7 @@ public final class Compactor implements AutoCloseable {
         long started = System.nanoTime();
         CompactionPass pass = new CompactionPass(paced(replica.compaction().source()), lastOffsets());
         try {
-            replica.compaction().run(scope, pass);
+            replica.compaction().run(scope, pass, state.image().supports(2));
             LOG.info(
                     "{}: removed {} superseded records below offset {} in {} ms",
                     replica.group().group(),
