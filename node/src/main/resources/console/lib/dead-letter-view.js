@@ -40,11 +40,11 @@ export function deadLetters(dead, mayAlter, done) {
 function redrive(dead, row, done) {
   let plan;
   let counts;
-  // One word with an equals sign, because a reason can be empty, or begin with - or @.
-  const reason = row ? [`--reason=${row.pattern}`] : [];
+  // A command line leaves out an empty option.
+  const options = row?.pattern === '' ? { filter: '^\\z' } : { reason: row?.pattern };
   ask({
     title: row ? 'Deliver dead letters again' : 'Deliver all dead letters again',
-    command: () => holdfast(['dlq', 'redrive', dead.topic, dead.group, ...reason]),
+    command: () => holdfast(['dlq', 'redrive', dead.topic, dead.group], options),
     plan: async () => {
       ({ plan, counts } = await dead.planRedrive(row?.pattern));
       return html`<strong>${counted(counts.redriven, 'record')}</strong>${row?.reason ? html` with the reason “${row.reason}”` : nothing}
