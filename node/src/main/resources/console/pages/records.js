@@ -166,7 +166,7 @@ export default function open(page) {
       ${may.publish ? html`<button @click=${() => produce(topic)}>Produce</button>` : nothing}</div>
     <div class="controls"><form @change=${choose} @submit=${choose}>
       <label>Start at <select name="from">
-        <option value="last">the last ${LAST} records</option>
+        <option value="last">${isSearch() && choice === 'last' ? 'the oldest record' : `the last ${LAST} records`}</option>
         <option value="latest">new records</option><option value="earliest">the first record</option>
         <option value="time">a time</option><option value="offset">an offset</option></select></label>
       ${choice === 'time' ? html`<label>Time <input type="datetime-local" step="1" name="time"></label>` : nothing}
