@@ -21,6 +21,7 @@ record ShellLine(String input, List<String> arguments) {
     private static final Pattern LINE = Pattern.compile(
             "^ *(?:seq (?<count>\\d+) \\| |echo \"(?<text>[^\"]*)\" \\| )?(?:\\./)?holdfast (?<arguments>[^#>]+)");
 
+    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\S)+");
     private static final Pattern LEASE = Pattern.compile("\"lease\":\\s*\"([^\"]+)\"");
 
     /** The lease that {@code holdfast queue poll} has printed. */
@@ -42,7 +43,10 @@ record ShellLine(String input, List<String> arguments) {
                         .collect(Collectors.joining());
         return new ShellLine(
                 input,
-                List.of(command.group("arguments").replace("'", "").trim().split(" +")));
+                WORD.matcher(command.group("arguments"))
+                        .results()
+                        .map(word -> word.group().replace("'", ""))
+                        .toList());
     }
 
     /** The same command with further arguments. */
