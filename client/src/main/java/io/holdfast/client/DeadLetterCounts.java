@@ -16,8 +16,8 @@ public record DeadLetterCounts(String topic, List<Reason> reasons, long otherLet
      *
      * @param pattern the reason with {@code <n>} for each number
      * @param reason the reason if all of them have the same one, otherwise the pattern
-     * @param first last failure of the first of them
-     * @param last last failure of the last of them
+     * @param first the earliest of their last failures
+     * @param last the latest of them
      */
     public record Reason(String pattern, String reason, long letters, Instant first, Instant last) {}
 }

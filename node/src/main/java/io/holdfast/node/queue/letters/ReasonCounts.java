@@ -1,5 +1,6 @@
 package io.holdfast.node.queue.letters;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.Timestamp;
 import io.holdfast.v1.DeadLetterCounts;
 import io.holdfast.v1.DeadLetterReason;
@@ -24,6 +25,9 @@ final class ReasonCounts {
             + "|\\d++(?:[.,]\\d++)*+");
 
     private static final Pattern CONTROLS = Pattern.compile("\\p{Cc}+");
+
+    private static final Comparator<Timestamp> BY_TIME =
+            Comparator.comparingLong(Timestamp::getSeconds).thenComparingInt(Timestamp::getNanos);
 
     private final Map<String, DeadLetterReason.Builder> rows = new HashMap<>();
     private long bytes;
@@ -54,7 +58,10 @@ final class ReasonCounts {
                     .setLast(time)
                     .setExample(letter.value(EXAMPLE_BYTES)));
         } else {
-            row.setLetters(row.getLetters() + 1).setLast(time);
+            // Letters of different partitions do not arrive in the order of their failures.
+            row.setLetters(row.getLetters() + 1)
+                    .setFirst(Comparators.min(row.getFirst(), time, BY_TIME))
+                    .setLast(Comparators.max(row.getLast(), time, BY_TIME));
             if (!row.getReason().equals(reason)) {
                 row.setReason(pattern);
             }

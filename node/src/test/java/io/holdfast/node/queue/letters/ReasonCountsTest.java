@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Timestamps;
 import io.holdfast.v1.DeadLetterCounts;
 import io.holdfast.v1.DeadLetterReason;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,19 @@ class ReasonCountsTest {
         assertThat(second.toApi().getReasonsList())
                 .extracting(DeadLetterReason::getReason, DeadLetterReason::getLetters)
                 .containsExactly(tuple("order <n>", 3L), tuple("HTTP 503", 2L));
+    }
+
+    @Test
+    void shouldTellTheEarliestAndTheLatestTime() {
+        ReasonCounts counts = new ReasonCounts(DeadLetterCounts.getDefaultInstance());
+        for (int second : List.of(5, 9, 1, 4)) {
+            counts.add(new Letter(StoredRecord.newBuilder()
+                    .setAppendTime(Timestamps.fromSeconds(second))
+                    .build()));
+        }
+
+        assertThat(counts.toApi().getReasons(0).getFirst().getSeconds()).isEqualTo(1);
+        assertThat(counts.toApi().getReasons(0).getLast().getSeconds()).isEqualTo(9);
     }
 
     @ParameterizedTest
