@@ -249,7 +249,8 @@ final class PartitionStream {
             return lasting.failure(System.nanoTime()) != null;
         }
         damaged.add(address);
-        return damaged.containsAll(routes.replicas(partition.topic(), partition()));
+        List<String> replicas = routes.replicas(partition.topic(), partition());
+        return !replicas.isEmpty() && damaged.containsAll(replicas);
     }
 
     private @Nullable HoldfastException unreachable(String address) {
