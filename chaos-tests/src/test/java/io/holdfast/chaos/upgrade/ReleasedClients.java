@@ -35,7 +35,9 @@ final class ReleasedClients implements AutoCloseable {
                 release.start(folder.resolve("queue"), "consume", topic, "--queue", "q", "--follow", "-a", addresses),
                 release.start(folder.resolve("group"), "consume", topic, "--group", "g", "--follow", "-a", addresses));
         lines = producer.outputWriter(UTF_8);
-        timer.scheduleWithFixedDelay(this::send, 0, 20, TimeUnit.MILLISECONDS);
+        // The command commits after each batch. On a busy machine, it would fall behind a faster producer of single
+        // records.
+        timer.scheduleWithFixedDelay(this::send, 0, 100, TimeUnit.MILLISECONDS);
     }
 
     private void send() {
