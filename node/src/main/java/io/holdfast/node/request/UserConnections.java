@@ -33,6 +33,17 @@ public final class UserConnections {
         return open.getOrDefault(user, 0);
     }
 
+    private static int oneMore(String user, int count, int limit) {
+        if (limit > 0 && count >= limit) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                    "close other connections, or ask an administrator for a higher limit: user '" + user + "' may have "
+                            + limit + " connections to a node",
+                    RETRY);
+        }
+        return count + 1;
+    }
+
     /** A connection of a client. It counts for each user whose credentials arrive on it. */
     public final class Connection {
         private final Set<String> users = ConcurrentHashMap.newKeySet();
@@ -56,27 +67,13 @@ public final class UserConnections {
             if (principal.kind() != Principal.Kind.USER || users.contains(user)) {
                 return;
             }
-            synchronized (users) {
-                if (!isClosed && !users.contains(user)) {
-                    open.merge(user, 1, Integer::sum);
-                    users.add(user);
-                }
-            }
             int limit = limitOf.applyAsInt(user);
-            if (limit > 0 && of(user) > limit) {
-                release(user);
-                throw Refusal.later(
-                        ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
-                        "close other connections, or ask an administrator for a higher limit: user '" + user
-                                + "' may have " + limit + " connections to a node",
-                        RETRY);
-            }
-        }
-
-        private void release(String user) {
             synchronized (users) {
-                if (users.remove(user)) {
-                    open.computeIfPresent(user, (name, count) -> count == 1 ? null : count - 1);
+                // A user is added only once it is admitted: other calls on this connection pass as soon as they find
+                // it.
+                if (!isClosed && !users.contains(user)) {
+                    open.compute(user, (name, count) -> oneMore(name, count == null ? 0 : count, limit));
+                    users.add(user);
                 }
             }
         }
@@ -84,7 +81,8 @@ public final class UserConnections {
         public void closed() {
             synchronized (users) {
                 isClosed = true;
-                users.forEach(this::release);
+                users.forEach(user -> open.computeIfPresent(user, (name, count) -> count == 1 ? null : count - 1));
+                users.clear();
             }
         }
     }

@@ -33,6 +33,21 @@ class UserConnectionsTest {
         assertThat(connections.of("anna")).isEqualTo(2);
     }
 
+    /** A client makes several calls at a time. The lookup of the limit is where the second one overtakes the first. */
+    @Test
+    void shouldRefuseACallThatArrivesWhileAnotherOfItsConnectionIsChecked() {
+        connections.opened().usedBy(ANNA);
+        Connection second = connections.opened();
+        connections.limitBy(user -> {
+            connections.limitBy(same -> 1);
+            assertThatThrownBy(() -> second.usedBy(ANNA)).isInstanceOf(Refusal.class);
+            return 1;
+        });
+
+        assertThatThrownBy(() -> second.usedBy(ANNA)).isInstanceOf(Refusal.class);
+        assertThat(connections.of("anna")).isEqualTo(1);
+    }
+
     @Test
     void shouldForgetClosedConnections() {
         Connection connection = connections.opened();
