@@ -68,7 +68,10 @@
     </test.limits>
     <!-- For unit tests. Each needs seconds to start, so only modules whose tests mostly wait have more. -->
     <test.processes>2</test.processes>
-    <test.groups.excluded>slow</test.groups.excluded>
+    <!-- Tags of tests that run only with a profile. -->
+    <test.groups.long>slow,ci</test.groups.long>
+    <test.groups.special>tool,docker</test.groups.special>
+    <test.groups.excluded>${test.groups.long},${test.groups.special}</test.groups.excluded>
     <!-- Which scenarios of chaos-tests run, and for how long each. -->
     <chaos.scenarios>smoke</chaos.scenarios>
     <chaos.minutes>0.1</chaos.minutes>
@@ -398,6 +401,23 @@
         </plugin>
       </plugins></pluginManagement></build>
     </profile>
+    <!-- Also the tests with the tag ci. chaos-tests has a profile of this name too. -->
+    <profile>
+      <id>ci</id>
+      <activation><property><name>env.CI</name><value>true</value></property></activation>
+      <properties><test.groups.long>slow</test.groups.long></properties>
+    </profile>
+    <!-- Also the tests that need a Docker engine and an image. -->
+    <profile>
+      <id>docker</id>
+      <activation><property><name>holdfast.image</name></property></activation>
+      <properties><test.groups.special>tool</test.groups.special></properties>
+    </profile>
+    <!-- Also the classes that write files of the repository, such as pictures and fixtures. -->
+    <profile>
+      <id>tools</id>
+      <properties><test.groups.special>docker</test.groups.special></properties>
+    </profile>
     <!-- All scenarios of chaos-tests, for half a minute each, and for five. -->
     <profile>
       <id>chaos</id>
@@ -410,7 +430,7 @@
     <!-- Everything, the long tests too: restart with 10 GB, hundreds of kills. -->
     <profile>
       <id>slow</id>
-      <properties><test.groups.excluded>none</test.groups.excluded></properties>
+      <properties><test.groups.long>none</test.groups.long></properties>
       <build><pluginManagement><plugins>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>

@@ -47,5 +47,25 @@
         <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-remote-driver</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <!-- Runs the main integration tests a second time, on the shared engine. -->
+    <profile>
+      <id>ci</id>
+      <activation><property><name>env.CI</name><value>true</value></property></activation>
+      <build><plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+          <executions><execution>
+            <id>shared-engine</id><goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <groups>both-engines</groups>
+              <excludedGroups>${test.groups.excluded},only-ratis</excludedGroups>
+              <environmentVariables><HOLDFAST_PARTITIONS_ENGINE>shared</HOLDFAST_PARTITIONS_ENGINE></environmentVariables>
+              <reportsDirectory>${project.build.directory}/shared-engine-reports</reportsDirectory>
+              <summaryFile>${project.build.directory}/shared-engine-reports/failsafe-summary.xml</summaryFile>
+            </configuration>
+          </execution></executions>
+        </plugin>
+      </plugins></build>
+    </profile>
   </profiles>
 </project>

@@ -39,10 +39,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** holdfast backup: out of one cluster and into another, with everything where it was. */
+@Tag("both-engines")
 class BackupIT {
     private static final String EVENTS = "events";
     private static final String EMPTIED = "emptied";

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** Takes the pictures of the console for the documentation, into the folder that the property names. */
 @Timeout(900)
 @EnabledIfSystemProperty(named = "holdfast.pictures", matches = ".+")
+@Tag("tool")
 class ConsolePicturesIT extends SharedCluster {
     /** So that the plots have something to show. */
     private static final long HISTORY_SECONDS = Long.getLong("holdfast.pictures.seconds", 300);

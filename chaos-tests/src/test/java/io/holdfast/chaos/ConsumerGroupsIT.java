@@ -44,9 +44,11 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consumer groups on a healthy cluster: what a member may ask for, and what it gets. */
+@Tag("both-engines")
 class ConsumerGroupsIT extends HealthyCluster {
     private static final Duration PATIENCE = TestCluster.PATIENCE;
     /** For groups whose members are meant to be late; all others have time enough on a slow machine. */

@@ -49,9 +49,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dead letters whose group or whose original record is not what it was. */
+@Tag("both-engines")
 class DeadLettersIT extends HealthyCluster {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -33,9 +33,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Message ids: a record that is sent repeatedly is stored once, after any failure. Logs are small here. */
+@Tag("both-engines")
 class DedupIT extends SharedCluster {
     private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
 

@@ -56,7 +56,9 @@ class DevCommandIT {
     @Test
     void shouldTakeCompressedRecordsWithDockersSharedMemoryAndANoexecTemporaryFolder(@TempDir Path folder)
             throws Exception {
-        assumeThat(Sandbox.command()).as("needs mount namespaces").isNotEmpty();
+        assumeThat(Sandbox.command())
+                .as("needs mount namespaces: run as root on Linux, or allow user namespaces")
+                .isNotEmpty();
         int port = FreePort.findForNodes(1);
         String temporary = Files.createDirectory(folder.resolve("hardened")).toString();
         try (DocumentedShell shell = new DocumentedShell(folder)) {

@@ -97,7 +97,7 @@ class ExamplesIT {
                 == 0;
         assumeTrue(
                 !python.isEmpty() && generators,
-                "needs python3 with grpcio, protoc with its own protos, and grpc_python_plugin");
+                "needs Python with gRPC, and protoc: apt-get install python3-grpcio python3-protobuf protobuf-compiler-grpc libprotobuf-dev");
         Output made = run(List.of(example("python/make-stubs.sh"), stubs.toString()), null);
         assertThat(made.code).as(made.text).isZero();
         return python;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** How long a partition accepts no writes after its leader is killed. */
+@Tag("both-engines")
 class FailoverGapIT {
     private static final Duration PATIENCE = TestCluster.PATIENCE;
 

@@ -31,9 +31,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka's own Java clients, unchanged. */
+@Tag("both-engines")
 class KafkaClientsIT extends KafkaCluster {
     @BeforeAll
     static void start() throws IOException {

@@ -26,9 +26,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consumers with Kafka's newer group protocol, which are members of the same groups as Holdfast's consumers. */
+@Tag("both-engines")
 class KafkaGroupsIT extends KafkaCluster {
     @BeforeAll
     static void start() throws IOException {

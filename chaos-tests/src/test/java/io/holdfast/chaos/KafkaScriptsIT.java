@@ -65,7 +65,7 @@ class KafkaScriptsIT extends KafkaCluster {
     void shouldServeNodeJs(String script) throws Exception {
         assumeTrue(
                 Files.exists(SCRIPTS.resolve("node_modules")) && run("node", "--version").code == 0,
-                "needs node, and npm install in chaos-tests/kafka-clients");
+                "needs node, and npm ci in chaos-tests/kafka-clients");
         runScript("node", script);
     }
 
@@ -77,7 +77,7 @@ class KafkaScriptsIT extends KafkaCluster {
                 pythons.add(python);
             }
         }
-        assumeTrue(!pythons.isEmpty(), "needs python3 with kafka-python");
+        assumeTrue(!pythons.isEmpty(), "needs python3 with kafka-python: apt-get install python3-kafka");
         runScript(pythons.get(0), "kafka_python.py");
     }
 }

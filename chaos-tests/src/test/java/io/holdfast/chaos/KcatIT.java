@@ -27,7 +27,7 @@ class KcatIT {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (IOException e) {
-            assumeTrue(false, "kcat is not installed");
+            assumeTrue(false, "needs kcat: apt-get install kcat");
             throw e;
         }
         process.getOutputStream().write(input.getBytes(UTF_8));

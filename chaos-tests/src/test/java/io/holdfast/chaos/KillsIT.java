@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SIGKILL of everything that can be killed, under load: nothing acknowledged may be lost, doubled or out of order. */
-@Tag("slow")
+@Tag("both-engines")
 class KillsIT {
     private static final String TOPIC = "kills";
     private static final int PARTITIONS = 3;
@@ -28,24 +28,28 @@ class KillsIT {
     }
 
     @Test
+    @Tag("ci")
+    void shouldLoseAndDoubleNothingInOneKillOfEachKind() throws Exception {
+        assertThat(killUnderLoad(List.of(Victim.values()))).isEqualTo(8);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldLoseAndDoubleNothingWhateverIsKilled() throws Exception {
+        List<Victim> victims = new ArrayList<>(Collections.nCopies(4, Victim.LEADER));
+        victims.addAll(Collections.nCopies(3, Victim.FOLLOWER));
+        victims.addAll(Collections.nCopies(3, Victim.METADATA_LEADER));
+        victims.addAll(Collections.nCopies(2, Victim.TWO));
+        victims.addAll(Collections.nCopies(2, Victim.ALL));
+
+        assertThat(killUnderLoad(victims)).isGreaterThanOrEqualTo(20);
+    }
+
+    /** Kills the victims in a random order, and checks the log. Returns the number of killed processes. */
+    private static int killUnderLoad(List<Victim> victims) throws Exception {
         System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         Random random = new Random(SEED);
-        List<Victim> plan = new ArrayList<>(List.of(
-                Victim.LEADER,
-                Victim.LEADER,
-                Victim.LEADER,
-                Victim.LEADER,
-                Victim.FOLLOWER,
-                Victim.FOLLOWER,
-                Victim.FOLLOWER,
-                Victim.METADATA_LEADER,
-                Victim.METADATA_LEADER,
-                Victim.METADATA_LEADER,
-                Victim.TWO,
-                Victim.TWO,
-                Victim.ALL,
-                Victim.ALL));
+        List<Victim> plan = new ArrayList<>(victims);
         Collections.shuffle(plan, random);
         int kills = 0;
         try (TestCluster cluster = TestCluster.start(3, TestCluster.SMALL_LOGS);
@@ -72,9 +76,9 @@ class KillsIT {
                 System.out.println(kills + " kills, " + load.acknowledgedCount()
                         + " records acknowledged, nothing lost or doubled");
             }
-            assertThat(kills).isGreaterThanOrEqualTo(20);
             cluster.passed();
         }
+        return kills;
     }
 
     private static List<Integer> choose(Victim victim, TestCluster cluster, HoldfastClient client, Random random) {

@@ -46,9 +46,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members of queue groups: leases, settlements, dead letters, and requests that are refused. */
+@Tag("both-engines")
 class QueuesIT extends QueueCluster {
     private static final java.time.Duration PATIENCE = TestCluster.PATIENCE;
 

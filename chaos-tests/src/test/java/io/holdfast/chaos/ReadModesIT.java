@@ -31,11 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reads in every mode, from leaders and followers, and what else readers and producers may ask for. */
+@Tag("both-engines")
 class ReadModesIT extends HealthyCluster {
 
     @BeforeAll

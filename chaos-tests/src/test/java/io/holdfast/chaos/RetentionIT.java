@@ -28,9 +28,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What topics keep, and for how long. */
+@Tag("both-engines")
 class RetentionIT extends HealthyCluster {
     private static final java.time.Duration PATIENCE = TestCluster.PATIENCE;
     private static final int RECORD_BYTES = 1000;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that are delivered later: not before their time, in order, once; or cancelled. Partitions rest soon here. */
+@Tag("both-engines")
 class SchedulesIT extends HealthyCluster {
     private static final Duration PATIENCE = TestCluster.PATIENCE;
 

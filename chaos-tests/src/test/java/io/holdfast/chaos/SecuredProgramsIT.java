@@ -71,7 +71,9 @@ class SecuredProgramsIT extends HealthyCluster {
 
     @Test
     void shouldConnectFromPython() throws Exception {
-        assumeTrue(shell.start(PYTHON + " -c 'import grpc'").process().waitFor() == 0, "needs Python with grpcio");
+        assumeTrue(
+                shell.start(PYTHON + " -c 'import grpc'").process().waitFor() == 0,
+                "needs Python with grpcio: apt-get install python3-grpcio");
         Files.writeString(folder.resolve("program.py"), """
             import grpc, os
             %s

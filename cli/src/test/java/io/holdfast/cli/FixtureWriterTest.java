@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the folder with the jars of that version: see docs/HACKING.md.
  */
 @EnabledIfSystemProperty(named = "holdfast.jars", matches = ".+")
+@Tag("tool")
 class FixtureWriterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -22,7 +22,9 @@ class HttpExamplesTest {
 
     @Test
     void shouldRunTheExamples(@TempDir Path data) throws Exception {
-        assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "needs curl");
+        assumeTrue(
+                new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0,
+                "needs curl: apt-get install curl");
         List<String> lines = Files.readAllLines(Path.of("..", "docs", "http.md"));
         List<String> examples = lines.stream()
                 .filter(line -> line.startsWith("    curl ") && line.contains("localhost:7402"))

@@ -8,13 +8,11 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-@EnabledIfSystemProperty(
-        named = "holdfast.image",
-        matches = ".+",
-        disabledReason = "needs a Docker engine, and -Dholdfast.image=IMAGE from deploy/build-image.sh")
+/** Needs a Docker engine, and {@code -Dholdfast.image=IMAGE} from deploy/build-image.sh, which turns on the profile {@code docker}. */
+@Tag("docker")
 class HoldfastContainerTest {
     @Test
     void shouldServeClientsOutsideOfTheContainer() {

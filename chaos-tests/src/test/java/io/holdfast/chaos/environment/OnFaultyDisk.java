@@ -23,7 +23,7 @@ abstract class OnFaultyDisk {
 
     @BeforeAll
     static void compile(@TempDir Path shared) throws IOException {
-        assumeTrue(NativeCode.isPossible(), "needs a C compiler");
+        assumeTrue(NativeCode.isPossible(), "needs Linux and a C compiler: apt-get install gcc libc6-dev");
         library = FaultyDisk.compile(shared);
     }
 
