@@ -76,5 +76,11 @@ public enum ErrorReason {
     USER_NOT_FOUND,
     USER_EXISTS,
     /** A reason that this version of the client does not know. */
-    OTHER
+    OTHER,
+    /** The transactional id was never opened, or was removed after a long time without use. */
+    TRANSACTION_NOT_FOUND,
+    /** The transaction was aborted by its timeout, or by an operator. The producer can begin the next one. */
+    TRANSACTION_EXPIRED,
+    /** The transaction was committed or aborted before this request. */
+    TRANSACTION_NOT_OPEN
 }

@@ -180,6 +180,8 @@ public final class Errors {
                     ERROR_REASON_MEMBER_FENCED,
                     ERROR_REASON_INSTANCE_IN_USE,
                     ERROR_REASON_GROUP_NOT_EMPTY,
+                    ERROR_REASON_TRANSACTION_EXPIRED,
+                    ERROR_REASON_TRANSACTION_NOT_OPEN,
                     ERROR_REASON_READ_TOO_STALE -> io.grpc.Status.Code.FAILED_PRECONDITION;
             case ERROR_REASON_TOPIC_NOT_FOUND,
                     ERROR_REASON_TOPIC_DELETED,
@@ -189,6 +191,7 @@ public final class Errors {
                     ERROR_REASON_DEAD_LETTER_NOT_FOUND,
                     ERROR_REASON_RECORD_NOT_FOUND,
                     ERROR_REASON_USER_NOT_FOUND,
+                    ERROR_REASON_TRANSACTION_NOT_FOUND,
                     ERROR_REASON_NODE_NOT_FOUND -> io.grpc.Status.Code.NOT_FOUND;
             case ERROR_REASON_TOPIC_EXISTS, ERROR_REASON_GROUP_EXISTS, ERROR_REASON_USER_EXISTS ->
                 io.grpc.Status.Code.ALREADY_EXISTS;
