@@ -14,12 +14,94 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.GeneralCodingRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Which room may see which. The poms fence the modules; this fences packages and third parties. */
 class ArchitectureTest {
+    private static final String GATEWAYS = "io.holdfast.node.gateway.";
+
+    /** What a gateway sees of Holdfast besides its own classes: packages, and single classes that have no access to the node. */
+    private static final Set<String> SEEN_BY_GATEWAYS = Set.of(
+            "io.holdfast.v1",
+            "io.holdfast.record",
+            "io.holdfast.record.text",
+            "io.holdfast.node.gateway",
+            "io.holdfast.node.config",
+            "io.holdfast.consensus.FutureFailures",
+            "io.holdfast.consensus.Refusal",
+            "io.holdfast.consensus.Timer",
+            "io.holdfast.node.log.RecordConversion",
+            "io.holdfast.node.peer.GrpcFutures",
+            "io.holdfast.node.request.ApiService",
+            "io.holdfast.node.request.Authenticator",
+            "io.holdfast.node.request.Caller",
+            "io.holdfast.node.request.Errors",
+            "io.holdfast.node.request.Headers",
+            "io.holdfast.node.request.Operation",
+            "io.holdfast.node.request.Principal",
+            "io.holdfast.node.request.RepeatedTask",
+            "io.holdfast.node.request.RequestContext",
+            "io.holdfast.node.request.StreamOperation");
+
+    /** Classes of connections and writes that still reach into the node. The list may only shrink. */
+    private static final List<String> UNFENCED_CONNECTIONS = List.of(
+            "http.ApiPages",
+            "http.Callers",
+            "http.ClusterFollow",
+            "http.EventPages",
+            "http.HealthPages",
+            "http.HttpConnection",
+            "http.HttpServer",
+            "http.JsonCall",
+            "http.RequestHead",
+            "http.SessionPages",
+            "http.TopicFollow",
+            "kafka.ArrivalMemory",
+            "kafka.KafkaConnection",
+            "kafka.KafkaFrames",
+            "kafka.KafkaSasl",
+            "kafka.KafkaServer",
+            "kafka.log.KafkaProduce",
+            "kafka.log.KafkaSequences",
+            "kafka.log.PipelinedBatches");
+
+    /** Classes that answer Kafka's other requests, and still reach into the node. The list may only shrink. */
+    private static final List<String> UNFENCED_CALLS = List.of(
+            "kafka.KafkaCalls",
+            "kafka.access.KafkaAcls",
+            "kafka.access.KafkaPasswords",
+            "kafka.access.KafkaPermissions",
+            "kafka.access.KafkaQuotas",
+            "kafka.group.KafkaGroupAdmin",
+            "kafka.group.KafkaGroupViews",
+            "kafka.group.KafkaGroups",
+            "kafka.group.KafkaMembers",
+            "kafka.group.KafkaOffsets",
+            "kafka.log.KafkaEpochs",
+            "kafka.log.KafkaFetch",
+            "kafka.log.KafkaOffsetLookup",
+            "kafka.log.LedReplicas",
+            "kafka.log.ReadAhead",
+            "kafka.log.RecordTimes",
+            "kafka.share.KafkaShareGroups",
+            "kafka.share.KafkaShareOffsets",
+            "kafka.share.KafkaShareSession",
+            "kafka.share.KafkaShares",
+            "kafka.topic.FixedSettings",
+            "kafka.topic.KafkaConfigs",
+            "kafka.topic.KafkaMetadata",
+            "kafka.topic.KafkaReplicas",
+            "kafka.topic.KafkaTopicSettings",
+            "kafka.topic.KafkaTopics",
+            "kafka.topic.VisibleTopics",
+            "kafka.wire.KafkaTopicIds");
+
     private static JavaClasses classes;
 
     @BeforeAll
@@ -69,6 +151,38 @@ class ArchitectureTest {
                 .should()
                 .notDependOnEachOther()
                 .check(classes);
+    }
+
+    /** A gateway only translates. It reaches the node through {@code GatewayContext}, whose calls check each request. */
+    @Test
+    void shouldFenceGateways() {
+        Map<String, Set<String>> reaching = new TreeMap<>();
+        for (JavaClass type : classes) {
+            if (type.getPackageName().startsWith(GATEWAYS)) {
+                type.getDirectDependenciesFromSelf().stream()
+                        .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                        .filter(target -> !isSeenByGateways(target))
+                        .forEach(target -> reaching.computeIfAbsent(
+                                        outermost(type).substring(GATEWAYS.length()), name -> new TreeSet<>())
+                                .add(outermost(target)));
+            }
+        }
+        List<String> exceptions = Stream.concat(UNFENCED_CONNECTIONS.stream(), UNFENCED_CALLS.stream())
+                .toList();
+        assertThat(reaching.keySet()).as("each exception is still needed").containsAll(exceptions);
+        exceptions.forEach(reaching::remove);
+        assertThat(reaching).isEmpty();
+    }
+
+    private static boolean isSeenByGateways(JavaClass type) {
+        return !type.getName().startsWith("io.holdfast.")
+                || type.getName().startsWith(GATEWAYS)
+                || SEEN_BY_GATEWAYS.contains(type.getPackageName())
+                || SEEN_BY_GATEWAYS.contains(outermost(type));
+    }
+
+    private static String outermost(JavaClass type) {
+        return type.getName().replaceFirst("\\$.*", "");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.holdfast.node.compaction.Compactor;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.KafkaServer;
 import io.holdfast.node.log.LogServices;
@@ -61,13 +62,12 @@ final class NodeServices {
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables));
         steps.started("compaction", new Compactor(state, config, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
+        GatewayContext gateway = new GatewayContext(node, operations, consumerGroups);
         if (config.kafkaPort() > 0) {
             steps.started(
                     "kafka",
                     new KafkaServer(
-                            node,
-                            operations,
-                            consumerGroups,
+                            gateway,
                             security.authenticator(),
                             base.server.userConnections(),
                             base.requestMemory,

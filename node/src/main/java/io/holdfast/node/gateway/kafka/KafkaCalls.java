@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.kafka;
 
 import io.holdfast.node.consumer.CoordinatedGroups;
 import io.holdfast.node.consumer.GroupOffsets;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.access.KafkaAcls;
 import io.holdfast.node.gateway.kafka.access.KafkaPasswords;
@@ -17,6 +18,7 @@ import io.holdfast.node.gateway.kafka.log.KafkaFetch;
 import io.holdfast.node.gateway.kafka.log.KafkaOffsetLookup;
 import io.holdfast.node.gateway.kafka.share.KafkaShareGroups;
 import io.holdfast.node.gateway.kafka.share.KafkaShareOffsets;
+import io.holdfast.node.gateway.kafka.share.KafkaShares;
 import io.holdfast.node.gateway.kafka.topic.KafkaConfigs;
 import io.holdfast.node.gateway.kafka.topic.KafkaMetadata;
 import io.holdfast.node.gateway.kafka.topic.KafkaReplicas;
@@ -83,6 +85,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds who answers a request, and answers the simplest itself. Any thread. */
 final class KafkaCalls {
+    private final GatewayContext gateway;
     private final GatewayOperations operations;
     private final KafkaTopics topics;
     private final KafkaMetadata metadata;
@@ -102,14 +105,13 @@ final class KafkaCalls {
     private final KafkaGroupAdmin groupAdmin;
     private final KafkaOffsets offsets;
 
-    KafkaCalls(
-            NodeContext node,
-            GatewayOperations operations,
-            KafkaGroups groups,
-            CoordinatedGroups coordinated,
-            GroupOffsets stored) {
+    KafkaCalls(GatewayContext gateway) {
+        NodeContext node = gateway.node();
+        CoordinatedGroups coordinated = gateway.consumerGroups().coordinated();
+        GroupOffsets stored = gateway.consumerGroups().offsets();
         KafkaPermissions permissions = new KafkaPermissions(node.access());
-        this.operations = operations;
+        this.gateway = gateway;
+        this.operations = gateway.operations();
         this.topics = new KafkaTopics(node, operations);
         this.metadata = new KafkaMetadata(node, topics, permissions);
         this.replicas = new KafkaReplicas(node, operations);
@@ -120,13 +122,22 @@ final class KafkaCalls {
         this.fetches = new KafkaFetch(node, operations);
         this.epochs = new KafkaEpochs(node, operations);
         this.lookups = new KafkaOffsetLookup(node, operations);
-        this.groups = groups;
+        this.groups = new KafkaGroups(node, stored, coordinated);
         this.members = new KafkaMembers(node, coordinated);
         this.groupViews = new KafkaGroupViews(node, groups, members, coordinated, permissions);
         this.shareGroups = new KafkaShareGroups(node, stored, coordinated.access(), permissions);
         this.shareOffsets = new KafkaShareOffsets(node, operations, shareGroups, coordinated.access());
         this.groupAdmin = new KafkaGroupAdmin(node, operations, groups, shareGroups, coordinated, stored);
         this.offsets = new KafkaOffsets(node, stored, groups, coordinated, members);
+    }
+
+    /** For the share sessions of one connection. */
+    KafkaShares newShares() {
+        return new KafkaShares(gateway.node(), operations);
+    }
+
+    void close() {
+        groups.close();
     }
 
     /** Completes with null if the client wants no answer; with a failure if only closing the connection is left. */

@@ -102,7 +102,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
         this.order = new RequestOrder(inOrder, closed);
         this.sasl = new KafkaSasl(node.state(), authenticator, this);
         this.produce = new KafkaProduce(node, operations, this::context);
-        this.shares = new KafkaShares(node, operations);
+        this.shares = calls.newShares();
     }
 
     /** The handler that comes before this one in the pipeline. */

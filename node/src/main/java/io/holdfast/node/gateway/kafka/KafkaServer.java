@@ -3,10 +3,9 @@ package io.holdfast.node.gateway.kafka;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
-import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.GatewayPort;
-import io.holdfast.node.gateway.kafka.group.KafkaGroups;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The port for clients that speak Kafka's protocol. Listens from its construction until it is closed. */
 public final class KafkaServer implements Closeable {
-    private final KafkaGroups groups;
+    private final KafkaCalls calls;
     private final GatewayPort port;
 
     /**
@@ -28,18 +27,16 @@ public final class KafkaServer implements Closeable {
      * @param memory for the requests of all connections
      */
     public KafkaServer(
-            NodeContext node,
-            GatewayOperations operations,
-            ConsumerGroupServices consumerGroups,
+            GatewayContext gateway,
             UserAuthenticator authenticator,
             UserConnections users,
             RequestMemory memory,
             @Nullable SslContext tls)
             throws IOException {
-        NodeConfig config = node.config();
-        groups = new KafkaGroups(node, consumerGroups.offsets(), consumerGroups.coordinated());
-        KafkaCalls calls =
-                new KafkaCalls(node, operations, groups, consumerGroups.coordinated(), consumerGroups.offsets());
+        NodeContext node = gateway.node();
+        GatewayOperations operations = gateway.operations();
+        NodeConfig config = gateway.config();
+        calls = new KafkaCalls(gateway);
         ArrivalMemory arrivals = new ArrivalMemory(memory, Timer.of(node.timer()));
         port = new GatewayPort("kafka", config, config.kafkaPort(), Setting.LISTEN_KAFKA_PORT, tls, channel -> {
             KafkaConnection connection =
@@ -51,6 +48,6 @@ public final class KafkaServer implements Closeable {
     @Override
     public void close() {
         port.close();
-        groups.close();
+        calls.close();
     }
 }

@@ -1,12 +1,11 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.TopicConfig;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.jspecify.annotations.Nullable;
 
 /** Tells Kafka's consumers that timestamps are append times. Stored batches do not say it, because Holdfast's clients refuse the flag. */
 public final class AppendTimes {
@@ -16,8 +15,8 @@ public final class AppendTimes {
      * Returns the records as a consumer of the topic gets them. With the flag, a consumer gives all records of a batch one timestamp. So a
      * batch with several, which is older than the topic's setting, stays as it is.
      */
-    public static MemoryRecords flagged(@Nullable TopicRow topic, MemoryRecords stored) {
-        if (topic == null || !topic.getConfig().getStampAppendTime()) {
+    public static MemoryRecords flagged(TopicConfig topic, MemoryRecords stored) {
+        if (!topic.getStampAppendTime()) {
             return stored;
         }
         ByteBuffer bytes = ByteBuffer.allocate(stored.sizeInBytes())

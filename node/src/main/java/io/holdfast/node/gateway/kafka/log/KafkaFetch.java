@@ -172,8 +172,8 @@ public final class KafkaFetch {
                             return withOffsets(answer, replica);
                         }
                         return withOffsets(answer, replica)
-                                .setRecords(
-                                        AppendTimes.flagged(node.state().image().topic(topic), records(offset, found)));
+                                .setRecords(AppendTimes.flagged(
+                                        node.state().topic(topic).getConfig(), records(offset, found)));
                     })
                     .exceptionally(failure -> answer.setErrorCode(KafkaErrors.ofRead(failure)));
         } catch (RuntimeException e) {

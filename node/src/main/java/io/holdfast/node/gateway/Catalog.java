@@ -1,0 +1,128 @@
+package io.holdfast.node.gateway;
+
+import io.grpc.MethodDescriptor;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.SystemTopics;
+import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.MetadataRefresh;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
+import io.holdfast.v1.ResourceType;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The topics and nodes that a caller may see, from this node's copy of the metadata. Changes nothing. The methods {@code find} and the lists
+ * leave out what is hidden, and write no audit line. The methods {@code topic} decide about a request. Any thread.
+ */
+public final class Catalog {
+    private final NodeContext node;
+    private final ClusterState state;
+    private final AccessControl access;
+    private final MetadataRefresh refresh;
+
+    Catalog(NodeContext node) {
+        this.node = node;
+        this.state = node.state();
+        this.access = node.access();
+        this.refresh = new MetadataRefresh(state, node.metadata(), node.executor());
+    }
+
+    // ---- topics
+
+    /** Null if there is no such topic, or the caller may not see it. */
+    public @Nullable TopicView find(RequestContext context, String name) {
+        return visible(context, state.image().topic(name));
+    }
+
+    /** Null if there is no such topic, or the caller may not see it. */
+    public @Nullable TopicView find(RequestContext context, long topicId) {
+        return visible(context, state.image().topic(topicId));
+    }
+
+    private @Nullable TopicView visible(RequestContext context, @Nullable TopicRow row) {
+        return row != null && maySee(context, row.getName()) ? new TopicView(row, state) : null;
+    }
+
+    private boolean maySee(RequestContext context, String topic) {
+        return access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic);
+    }
+
+    /** The topics that the caller may see, without the cluster's own. */
+    public Stream<TopicView> topics(RequestContext context) {
+        return state.image().topics().values().stream()
+                .filter(row -> !SystemTopics.isSystem(row.getName()) && maySee(context, row.getName()))
+                .map(row -> new TopicView(row, state));
+    }
+
+    /**
+     * The topic that a request asks for; null if there is none.
+     *
+     * @throws Refusal if the caller may not see a topic with this name, whether it exists or not
+     */
+    public @Nullable TopicView topic(RequestContext context, String name) {
+        access.check(context, "GetTopic", Need.topic(Action.ACTION_DESCRIBE, name));
+        TopicRow row = state.image().topic(name);
+        return row == null ? null : new TopicView(row, state);
+    }
+
+    /**
+     * The topic that a request names by its id; null if there is none.
+     *
+     * @param call that the request stands for, for the audit log
+     * @throws Refusal if the caller may not see the topic
+     */
+    public @Nullable TopicView topic(RequestContext context, MethodDescriptor<?, ?> call, long topicId) {
+        TopicRow row = state.image().topic(topicId);
+        if (row == null) {
+            return null;
+        }
+        access.check(context, call.getBareMethodName(), Need.topic(Action.ACTION_DESCRIBE, row.getName()));
+        return new TopicView(row, state);
+    }
+
+    // ---- the cluster
+
+    public String clusterId() {
+        return state.clusterId();
+    }
+
+    /** The id of this node. */
+    public int nodeId() {
+        return state.nodeId();
+    }
+
+    /** All nodes. Clients need no permission to find them. */
+    public List<NodeView> nodes() {
+        return state.image().nodes().values().stream()
+                .map(row -> new NodeView(
+                        row.getNodeId(), row.getRack(), row.getKafkaAddress(), state.isDown(row.getNodeId())))
+                .toList();
+    }
+
+    /** Whether so many nodes do not answer that the others may have elected new leaders without this one. */
+    public boolean isCutOff() {
+        return state.isCutOff();
+    }
+
+    /** Whether the cluster has reached a feature level, as far as this node knows. */
+    public boolean supports(int featureLevel) {
+        return state.image().supports(featureLevel);
+    }
+
+    /** @throws Refusal UNAVAILABLE if the node has not had the current metadata since its start */
+    public void checkLoaded() {
+        state.checkLoaded();
+    }
+
+    /** Completes when this node knows everything that was decided before the call. Otherwise it fails with UNAVAILABLE. */
+    public CompletableFuture<Void> refreshed() {
+        return refresh.refreshed();
+    }
+}

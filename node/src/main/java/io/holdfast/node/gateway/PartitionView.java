@@ -1,0 +1,15 @@
+package io.holdfast.node.gateway;
+
+import java.util.List;
+
+/**
+ * Where a partition is.
+ *
+ * @param leader 0 if none answers
+ * @param replicas their nodes, with the preferred leader first
+ * @param down those of the replicas that do not answer
+ * @param arriving those of the replicas that a move is adding
+ * @param leaving nodes whose replicas a move is removing
+ */
+public record PartitionView(
+        int leader, List<Integer> replicas, List<Integer> down, List<Integer> arriving, List<Integer> leaving) {}

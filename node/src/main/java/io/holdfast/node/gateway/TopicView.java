@@ -1,0 +1,88 @@
+package io.holdfast.node.gateway;
+
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.internal.v1.ParentPartition;
+import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.LeaderEpochs;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.v1.TopicConfig;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A topic that a caller may see, as it was at the time of the lookup. Leaders are the current ones. Any thread. */
+public final class TopicView {
+    /** The leader epoch of a topic that has none. */
+    public static final int NO_EPOCH = LeaderEpochs.NONE;
+
+    private final TopicRow row;
+    private final ClusterState state;
+
+    /**
+     * The partition from which another one has taken keys.
+     *
+     * @param endOffset the offset after its last record with these keys; empty until it is known
+     */
+    public record Parent(int partition, OptionalLong endOffset) {}
+
+    TopicView(TopicRow row, ClusterState state) {
+        this.row = row;
+        this.state = state;
+    }
+
+    public String name() {
+        return row.getName();
+    }
+
+    /** No other topic ever has this id, not even a later one with the same name. */
+    public long id() {
+        return row.getTopicId();
+    }
+
+    public TopicConfig config() {
+        return row.getConfig();
+    }
+
+    /** The same for all partitions, and for the whole life of the topic. */
+    public int leaderEpoch() {
+        return LeaderEpochs.of(row);
+    }
+
+    public int partitionCount() {
+        return row.getAssignmentsCount();
+    }
+
+    public boolean has(int partition) {
+        return partition >= 0 && partition < row.getAssignmentsCount();
+    }
+
+    /** In the order of their numbers. */
+    public List<PartitionView> partitions() {
+        return IntStream.range(0, partitionCount()).mapToObj(this::partition).toList();
+    }
+
+    private PartitionView partition(int partition) {
+        PartitionAssignment assignment = row.getAssignments(partition);
+        List<Integer> replicas = assignment.getReplicaNodesList();
+        boolean moves = assignment.getUnconfirmedChange() != 0;
+        return new PartitionView(
+                state.answeringLeader(MetadataImage.group(row, partition)),
+                replicas,
+                replicas.stream().filter(state::isDown).toList(),
+                moves ? assignment.getArrivingNodesList() : List.of(),
+                moves ? assignment.getLeavingNodesList() : List.of());
+    }
+
+    /** Null if the partition has taken no keys from another one, or does not exist. */
+    public @Nullable Parent parent(int partition) {
+        if (!has(partition) || !row.getAssignments(partition).hasParent()) {
+            return null;
+        }
+        ParentPartition parent = row.getAssignments(partition).getParent();
+        return new Parent(
+                parent.getPartition(),
+                parent.hasEndOffset() ? OptionalLong.of(parent.getEndOffset()) : OptionalLong.empty());
+    }
+}
