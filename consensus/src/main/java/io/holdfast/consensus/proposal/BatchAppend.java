@@ -47,6 +47,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
      * @param user stands for the sender, who alone can continue its producer. 0 if it is not known, or if others may continue the producer
      * @param isAdmitted whether a gateway has limited the bytes that its clients have in flight. Such a batch is not refused because of
      *     them: it would then come after the next one of its producer
+     * @param hasSmallWindow whether the producer has only a few requests in flight, so that its batches gain from a {@link WindowRefill}
      */
     public record Terms(
             @Nullable Long expectedOffset,
@@ -57,45 +58,50 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             boolean isPaid,
             @Nullable Redriven redriven,
             long user,
-            boolean isAdmitted) {
+            boolean isAdmitted,
+            boolean hasSmallWindow) {
         /** Appends to the end of the log, without conditions. */
-        public static final Terms NONE = new Terms(null, null, null, null, null, false, null, 0, false);
+        public static final Terms NONE = new Terms(null, null, null, null, null, false, null, 0, false, false);
 
         /** Moves a record from the schedule to the log. It was charged to the byte rate when it was scheduled. */
         public static Terms from(SchedulePosition position) {
-            return new Terms(null, null, position, null, null, true, null, 0, false);
+            return new Terms(null, null, position, null, null, true, null, 0, false, false);
         }
 
         public Terms withExpectedOffset(@Nullable Long offset) {
-            return new Terms(offset, dueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted);
+            return new Terms(offset, dueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, hasSmallWindow);
         }
 
         public Terms withDueMs(@Nullable Long newDueMs) {
-            return new Terms(expectedOffset, newDueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted);
+            return new Terms(expectedOffset, newDueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, hasSmallWindow);
         }
 
         public Terms withIds(@Nullable Ids newIds) {
-            return new Terms(expectedOffset, dueMs, from, newIds, keysVersion, isPaid, redriven, user, isAdmitted);
+            return new Terms(expectedOffset, dueMs, from, newIds, keysVersion, isPaid, redriven, user, isAdmitted, hasSmallWindow);
         }
 
         public Terms withKeysVersion(@Nullable Long version) {
-            return new Terms(expectedOffset, dueMs, from, ids, version, isPaid, redriven, user, isAdmitted);
+            return new Terms(expectedOffset, dueMs, from, ids, version, isPaid, redriven, user, isAdmitted, hasSmallWindow);
         }
 
         public Terms asPaid() {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, true, redriven, user, isAdmitted);
+            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, true, redriven, user, isAdmitted, hasSmallWindow);
         }
 
         public Terms withUser(long sender) {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, sender, isAdmitted);
+            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, sender, isAdmitted, hasSmallWindow);
         }
 
         public Terms withAdmitted(boolean admitted) {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, admitted);
+            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, admitted, hasSmallWindow);
+        }
+
+        public Terms withSmallWindow(boolean isSmall) {
+            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, isSmall);
         }
 
         public Terms withRedriven(Redriven letter) {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, letter, user, isAdmitted);
+            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, letter, user, isAdmitted, hasSmallWindow);
         }
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If no entry is in flight, an append is written at once. Otherwise appends wait until that entry is done, or until there are enough
  *   for a large entry.
- *   <li>Large appends from a gateway wait briefly for the rest of their producer's window ({@link WindowRefill}).
+ *   <li>Large appends of a producer with a small window wait briefly for the rest of it ({@link WindowRefill}).
  *   <li>A command is written at once. Small waiting appends share its entry.
  *   <li>An entry of small appends includes the commands that are ready, and those that lease the appended records.
  *   <li>While the processors are busy, partitions take turns ({@link EntryPacing}), and small appends may wait for the next command
@@ -316,7 +316,7 @@ public final class EntryBatcher implements EntryProposer {
             @Nullable Throwable failure) {
         synchronized (this) {
             entriesInFlight--;
-            if (!batches.isEmpty() && batches.get(0).append().terms().isAdmitted()) {
+            if (!batches.isEmpty() && batches.get(0).append().terms().hasSmallWindow()) {
                 refill.answered(appends.bytes());
             }
         }

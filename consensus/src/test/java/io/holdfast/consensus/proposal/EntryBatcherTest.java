@@ -474,7 +474,7 @@ class EntryBatcherTest {
     }
 
     @Test
-    void shouldWriteTheWindowOfAGatewaysProducerAsOneEntry() {
+    void shouldWriteASmallWindowAsOneEntry() {
         sendWindowAndAnswerItsFirstBatch(true, 60_000);
         assertThat(batchesPerEntry()).containsExactly(1);
 
@@ -508,18 +508,18 @@ class EntryBatcherTest {
         assertThat(batchesPerEntry()).containsExactly(1, 4);
     }
 
-    private void sendWindowAndAnswerItsFirstBatch(boolean isOfGateway, int batchBytes) {
+    private void sendWindowAndAnswerItsFirstBatch(boolean hasSmallWindow, int batchBytes) {
         batcher.release();
         for (int i = 0; i < 5; i++) {
-            batcher.append(batch(i, batchBytes, isOfGateway));
+            batcher.append(batch(i, batchBytes, hasSmallWindow));
         }
         now += ENTRY_NANOS;
         replies.get(0).complete(PartitionReply.getDefaultInstance());
     }
 
-    private static BatchAppend batch(long sequence, int bytes, boolean isOfGateway) {
+    private static BatchAppend batch(long sequence, int bytes, boolean hasSmallWindow) {
         BatchAppend batch = batch(sequence, bytes);
-        return new BatchAppend(batch.bytes(), batch.sequence(), batch.terms().withAdmitted(isOfGateway));
+        return new BatchAppend(batch.bytes(), batch.sequence(), batch.terms().withAdmitted(true).withSmallWindow(hasSmallWindow));
     }
 
     private List<Integer> batchesPerEntry() {

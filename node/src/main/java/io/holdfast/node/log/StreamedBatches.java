@@ -62,6 +62,7 @@ final class StreamedBatches {
         Terms terms = Terms.NONE
                 .withUser(producers.check(context, sequence))
                 .withAdmitted(context.isCounted())
+                .withSmallWindow(context.hasSmallWindow())
                 .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
                 .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
         return publisher

@@ -145,7 +145,7 @@ public final class KafkaProduce {
     private StreamObserver<PublishStreamRequest> stream() {
         StreamObserver<PublishStreamRequest> open = stream;
         if (open == null) {
-            open = operations.streaming(LogServiceGrpc.getPublishStreamMethod()).open(context.get(), responses);
+            open = operations.streaming(LogServiceGrpc.getPublishStreamMethod()).open(context.get().withSmallWindow(), responses);
             stream = open;
         }
         return open;
