@@ -73,35 +73,70 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         }
 
         public Terms withDueMs(@Nullable Long newDueMs) {
-            return new Terms(expectedOffset, newDueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, hasSmallWindow);
+            return new Terms(
+                    expectedOffset,
+                    newDueMs,
+                    from,
+                    ids,
+                    keysVersion,
+                    isPaid,
+                    redriven,
+                    user,
+                    isAdmitted,
+                    hasSmallWindow);
         }
 
         public Terms withIds(@Nullable Ids newIds) {
-            return new Terms(expectedOffset, dueMs, from, newIds, keysVersion, isPaid, redriven, user, isAdmitted, hasSmallWindow);
+            return new Terms(
+                    expectedOffset,
+                    dueMs,
+                    from,
+                    newIds,
+                    keysVersion,
+                    isPaid,
+                    redriven,
+                    user,
+                    isAdmitted,
+                    hasSmallWindow);
         }
 
         public Terms withKeysVersion(@Nullable Long version) {
-            return new Terms(expectedOffset, dueMs, from, ids, version, isPaid, redriven, user, isAdmitted, hasSmallWindow);
+            return new Terms(
+                    expectedOffset, dueMs, from, ids, version, isPaid, redriven, user, isAdmitted, hasSmallWindow);
         }
 
         public Terms asPaid() {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, true, redriven, user, isAdmitted, hasSmallWindow);
+            return new Terms(
+                    expectedOffset, dueMs, from, ids, keysVersion, true, redriven, user, isAdmitted, hasSmallWindow);
         }
 
         public Terms withUser(long sender) {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, sender, isAdmitted, hasSmallWindow);
+            return new Terms(
+                    expectedOffset,
+                    dueMs,
+                    from,
+                    ids,
+                    keysVersion,
+                    isPaid,
+                    redriven,
+                    sender,
+                    isAdmitted,
+                    hasSmallWindow);
         }
 
         public Terms withAdmitted(boolean admitted) {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, admitted, hasSmallWindow);
+            return new Terms(
+                    expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, admitted, hasSmallWindow);
         }
 
         public Terms withSmallWindow(boolean isSmall) {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, isSmall);
+            return new Terms(
+                    expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, isSmall);
         }
 
         public Terms withRedriven(Redriven letter) {
-            return new Terms(expectedOffset, dueMs, from, ids, keysVersion, isPaid, letter, user, isAdmitted, hasSmallWindow);
+            return new Terms(
+                    expectedOffset, dueMs, from, ids, keysVersion, isPaid, letter, user, isAdmitted, hasSmallWindow);
         }
     }
 

@@ -519,7 +519,10 @@ class EntryBatcherTest {
 
     private static BatchAppend batch(long sequence, int bytes, boolean hasSmallWindow) {
         BatchAppend batch = batch(sequence, bytes);
-        return new BatchAppend(batch.bytes(), batch.sequence(), batch.terms().withAdmitted(true).withSmallWindow(hasSmallWindow));
+        return new BatchAppend(
+                batch.bytes(),
+                batch.sequence(),
+                batch.terms().withAdmitted(true).withSmallWindow(hasSmallWindow));
     }
 
     private List<Integer> batchesPerEntry() {

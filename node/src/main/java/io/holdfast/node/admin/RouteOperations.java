@@ -1,6 +1,5 @@
 package io.holdfast.node.admin;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
@@ -14,10 +13,10 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.request.StreamOperation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GetRoutesRequest;
@@ -85,22 +84,22 @@ public final class RouteOperations {
     private final class Watch {
         private final RequestContext context;
         private final List<String> topics;
-        private final ServerCallStreamObserver<WatchRoutesResponse> to;
+        private final ResponseStream<WatchRoutesResponse> to;
         private final AtomicBoolean queued = new AtomicBoolean();
         private final Runnable watcher = this::changed;
         private long sentVersion;
         private boolean ended;
         private long pauseEndNanos = System.nanoTime();
 
-        Watch(RequestContext context, List<String> topics, ServerCallStreamObserver<WatchRoutesResponse> to) {
+        Watch(RequestContext context, List<String> topics, ResponseStream<WatchRoutesResponse> to) {
             this.context = context;
             this.topics = topics;
             this.to = to;
         }
 
         void start() {
-            to.setOnReadyHandler(this::changed);
-            to.setOnCancelHandler(() -> state.unwatch(watcher));
+            to.onReady(this::changed);
+            to.onCancel(() -> state.unwatch(watcher));
             state.watch(watcher);
             changed();
         }
@@ -129,17 +128,17 @@ public final class RouteOperations {
                 sentVersion = version;
                 GetRoutesResponse routes = routes(context, topics);
                 if (!state.isLoading() || (!topics.isEmpty() && routes.getUnknownTopicsCount() == 0)) {
-                    to.onNext(WatchRoutesResponse.newBuilder().setRoutes(routes).build());
+                    to.send(WatchRoutesResponse.newBuilder().setRoutes(routes).build());
                 }
                 pauseEndNanos =
                         System.nanoTime() + Math.min(PAUSE_NANOS_MAX, routes.getRoutesCount() * PAUSE_NANOS_PER_ROUTE);
                 if (state.isCutOff()) { // other nodes may know newer leaders
                     ended = true;
                     state.unwatch(watcher);
-                    to.onError(Errors.status(Refusal.later(
+                    to.fail(Refusal.later(
                             ErrorReason.ERROR_REASON_UNAVAILABLE,
                             "use another node: this one cannot reach most of the others",
-                            CUT_OFF_RETRY)));
+                            CUT_OFF_RETRY));
                 }
             }
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -95,13 +96,18 @@ public final class GatewayOperations {
     }
 
     /**
-     * Returns the operation of a call with a stream of responses.
+     * Opens a call with a stream of responses. If the caller is refused at once, the receiver hears it before this method returns.
      *
+     * @param executor passes on the messages that had to wait
      * @throws IllegalStateException if the call has not been added
      */
     @SuppressWarnings("unchecked")
-    public <Q, R> StreamOperation<Q, R> streaming(MethodDescriptor<Q, R> method) {
-        return (StreamOperation<Q, R>) find(method);
+    public <Q, R> GatewayStream<Q, R> open(
+            RequestContext context,
+            MethodDescriptor<Q, R> method,
+            Executor executor,
+            GatewayStream.Receiver<R> receiver) {
+        return new GatewayStream<>((StreamOperation<Q, R>) find(method), context, executor, receiver);
     }
 
     private Object find(MethodDescriptor<?, ?> method) {

@@ -1,11 +1,10 @@
 package io.holdfast.node.log;
 
 import com.codahale.metrics.Counter;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
-import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestStream;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import java.util.ArrayDeque;
@@ -24,7 +23,7 @@ import java.util.function.Function;
  * <p>The results of a request wait for each other, so that they share a response. They wait at most {@link #COLLECT_NANOS}: a partition
  * without a majority must not hold back the others.
  */
-final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
+final class PublishStreamCall<Q, R> implements RequestStream<Q> {
     private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final int BATCHES_MAX = 4096;
@@ -34,14 +33,14 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
     private static final int ASKED_FOR_MAX = 64;
 
     private final PublishMessages<Q, R> messages;
-    private final ServerCallStreamObserver<R> to;
+    private final ResponseStream<R> to;
     private final Function<PublishStreamRequest, CompletableFuture<PublishStreamResponse>> store;
     private final Timer timer;
     private final Counter openStreams;
     private final Deque<Answer> answers = new ArrayDeque<>();
     private int unanswered;
     private long unansweredBytes;
-    /** Number of requests that were requested from gRPC and have not arrived yet. */
+    /** Number of requests that were requested from the client and have not arrived yet. */
     private int askedFor;
     /** How many requests to request at a time: as many as fit into {@link #ASKED_FOR_BYTES} at the size of the latest one. */
     private int askedForAtOnce = ASKED_FOR_MIN;
@@ -54,7 +53,7 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
 
     PublishStreamCall(
             PublishMessages<Q, R> messages,
-            ServerCallStreamObserver<R> to,
+            ResponseStream<R> to,
             Function<PublishStreamRequest, CompletableFuture<PublishStreamResponse>> store,
             Timer timer,
             Counter openStreams) {
@@ -64,9 +63,9 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
         this.timer = timer;
         this.openStreams = openStreams;
         openStreams.inc();
-        to.disableAutoRequest();
-        to.setOnReadyHandler(this::send);
-        to.setOnCancelHandler(this::close);
+        to.requestManually();
+        to.onReady(this::send);
+        to.onCancel(this::close);
         requestMore();
     }
 
@@ -79,7 +78,7 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
     }
 
     @Override
-    public void onNext(Q request) {
+    public void receive(Q request) {
         List<PublishStreamRequest> batches = messages.batches().apply(request);
         if (!admit(batches)) {
             return;
@@ -99,9 +98,9 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
         }
         if (batches.size() > messages.countMax()) {
             close();
-            to.onError(Errors.status(Refusal.invalid(
+            to.fail(Refusal.invalid(
                             "send at most " + messages.countMax() + " batches in a request, not " + batches.size())
-                    .withUnknownOutcome()));
+                    .withUnknownOutcome());
             return false;
         }
         int bytes = 0;
@@ -134,7 +133,7 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
 
     private synchronized void send() {
         while (!closed && !answers.isEmpty() && to.isReady()) {
-            to.onNext(messages.response().apply(takeResults()));
+            to.send(messages.response().apply(takeResults()));
         }
         if (closed) {
             answers.clear();
@@ -142,7 +141,7 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
         requestMore();
         if (halfClosed && unanswered == 0 && !closed) {
             close();
-            to.onCompleted();
+            to.end();
         }
     }
 
@@ -164,12 +163,7 @@ final class PublishStreamCall<Q, R> implements StreamObserver<Q> {
     }
 
     @Override
-    public void onError(Throwable t) {
-        close();
-    }
-
-    @Override
-    public synchronized void onCompleted() {
+    public synchronized void halfClose() {
         halfClosed = true;
         send();
     }

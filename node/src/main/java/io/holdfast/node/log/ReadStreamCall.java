@@ -1,12 +1,12 @@
 package io.holdfast.node.log;
 
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestStream;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.ReadRequest;
@@ -19,13 +19,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ReadStream call. It sends records while three conditions hold: there are records, the client has given credit, and gRPC accepts data
+ * One ReadStream call. It sends records while three conditions hold: there are records, the client has given credit, and the connection accepts data
  * without buffering more than one or two slices. When a missing condition becomes true, the call continues. A client that does not read
  * therefore uses little memory.
  *
  * <p>Steps run on the executor, one at a time per stream.
  */
-final class ReadStreamCall implements StreamObserver<ReadStreamRequest> {
+final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private static final long OPEN_TIMEOUT_SECONDS = 5;
     private static final long SIGN_OF_LIFE_SECONDS = 5;
     /** Slices sent in one step, before other streams get the thread. */
@@ -35,7 +35,7 @@ final class ReadStreamCall implements StreamObserver<ReadStreamRequest> {
     /** While at most this much data waits for the socket, the next slice is read. */
     private static final int READY_BYTES = 512 << 10;
 
-    private final ServerCallStreamObserver<ReadStreamResponse> to;
+    private final ResponseStream<ReadStreamResponse> to;
     private final NodeContext node;
     private final Reads reads;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
@@ -66,19 +66,19 @@ final class ReadStreamCall implements StreamObserver<ReadStreamRequest> {
         }
     }
 
-    ReadStreamCall(ServerCallStreamObserver<ReadStreamResponse> to, NodeContext node, Reads reads) {
+    ReadStreamCall(ResponseStream<ReadStreamResponse> to, NodeContext node, Reads reads) {
         this.to = to;
         this.node = node;
         this.reads = reads;
         node.metrics().readStreams.inc();
-        to.setOnReadyThreshold(READY_BYTES);
-        to.setOnReadyHandler(this::wake);
-        to.setOnCancelHandler(this::close);
+        to.bufferUpTo(READY_BYTES);
+        to.onReady(this::wake);
+        to.onCancel(this::close);
         scheduleSignOfLife();
     }
 
     @Override
-    public void onNext(ReadStreamRequest request) {
+    public void receive(ReadStreamRequest request) {
         try {
             switch (request.getRequestCase()) {
                 case OPEN -> open(request.getOpen());
@@ -138,7 +138,7 @@ final class ReadStreamCall implements StreamObserver<ReadStreamRequest> {
             for (int i = 0; i < SLICES_PER_STEP; i++) {
                 if (read.offset >= read.until()) {
                     close();
-                    to.onCompleted();
+                    to.end();
                     return;
                 }
                 if (recordCredit <= 0 || byteCredit <= 0 || !to.isReady()) {
@@ -182,7 +182,7 @@ final class ReadStreamCall implements StreamObserver<ReadStreamRequest> {
             byteCredit -= Math.max(1, response.getSerializedSize());
             read.offset = response.getNextOffset();
             // The response is encoded when this call returns.
-            to.onNext(ReadStreamResponse.newBuilder().setResponse(response).build());
+            to.send(ReadStreamResponse.newBuilder().setResponse(response).build());
         }
     }
 
@@ -228,7 +228,7 @@ final class ReadStreamCall implements StreamObserver<ReadStreamRequest> {
             return;
         }
         if (to.isReady()) {
-            to.onNext(ReadStreamResponse.newBuilder()
+            to.send(ReadStreamResponse.newBuilder()
                     .setResponse(ReadResponse.newBuilder()
                             .setNextOffset(read.offset)
                             .setHighWatermark(read.replica.highWatermark())
@@ -240,18 +240,13 @@ final class ReadStreamCall implements StreamObserver<ReadStreamRequest> {
     private synchronized void fail(Throwable failure) {
         if (!closed) {
             close();
-            to.onError(Errors.readStatus(failure));
+            to.fail(Errors.ofRead(failure));
         }
-    }
-
-    @Override
-    public void onError(Throwable t) {
-        close();
     }
 
     /** The client gives no more credit, but can still use the credit it has given. */
     @Override
-    public void onCompleted() {
+    public void halfClose() {
         wake();
     }
 

@@ -1,7 +1,6 @@
 package io.holdfast.node.queue;
 
 import com.google.protobuf.util.Durations;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.GroupRow;
@@ -12,6 +11,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseSize;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
@@ -68,7 +68,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
                 .build();
     }
 
-    private ReceiveCall receive(RequestContext context, ServerCallStreamObserver<ReceiveResponse> to) {
+    private ReceiveCall receive(RequestContext context, ResponseStream<ReceiveResponse> to) {
         ReceiveCall stream = new ReceiveCall(context, to, this, node.executor(), node.timer());
         streams.add(stream);
         stream.closed().thenRun(() -> streams.remove(stream));

@@ -1,11 +1,11 @@
 package io.holdfast.node.queue;
 
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.RequestStream;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
@@ -23,12 +23,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Receive call. It polls while the client has given credit and gRPC accepts data without buffering. A poll leases at most as many
+ * One Receive call. It polls while the client has given credit and the connection accepts data without buffering. A poll leases at most as many
  * records as there is credit, so that no record is leased that the client has not asked for. Settlements are written as they arrive,
  * several at a time, and answered in order. When the client ends its side, or the node stops, the call leases nothing more, and ends when it
  * has sent all answers.
  */
-final class ReceiveCall implements StreamObserver<ReceiveRequest> {
+final class ReceiveCall implements RequestStream<ReceiveRequest> {
     private static final long SIGN_OF_LIFE_SECONDS = 5;
     private static final int SETTLES_UNDER_WAY_MAX = 64;
 
@@ -54,7 +54,7 @@ final class ReceiveCall implements StreamObserver<ReceiveRequest> {
     }
 
     private final RequestContext context;
-    private final ServerCallStreamObserver<ReceiveResponse> to;
+    private final ResponseStream<ReceiveResponse> to;
     private final Queues queues;
     private final Executor executor;
     private final ScheduledExecutorService timer;
@@ -72,7 +72,7 @@ final class ReceiveCall implements StreamObserver<ReceiveRequest> {
 
     ReceiveCall(
             RequestContext context,
-            ServerCallStreamObserver<ReceiveResponse> to,
+            ResponseStream<ReceiveResponse> to,
             Queues queues,
             Executor executor,
             ScheduledExecutorService timer) {
@@ -81,10 +81,10 @@ final class ReceiveCall implements StreamObserver<ReceiveRequest> {
         this.queues = queues;
         this.executor = executor;
         this.timer = timer;
-        to.disableAutoRequest();
+        to.requestManually();
         to.request(1);
-        to.setOnReadyHandler(this::pollIfMay);
-        to.setOnCancelHandler(this::close);
+        to.onReady(this::pollIfMay);
+        to.onCancel(this::close);
     }
 
     /** Completes when the call has ended. */
@@ -98,7 +98,7 @@ final class ReceiveCall implements StreamObserver<ReceiveRequest> {
     }
 
     @Override
-    public void onNext(ReceiveRequest request) {
+    public void receive(ReceiveRequest request) {
         try {
             switch (request.getRequestCase()) {
                 case OPEN -> open(request.getOpen());
@@ -283,7 +283,7 @@ final class ReceiveCall implements StreamObserver<ReceiveRequest> {
             if (closed.isDone()) {
                 return false;
             }
-            to.onNext(response);
+            to.send(response);
             return true;
         }
     }
@@ -292,25 +292,20 @@ final class ReceiveCall implements StreamObserver<ReceiveRequest> {
         synchronized (this) {
             if (!closed.isDone()) {
                 close();
-                to.onError(Errors.status(failure));
+                to.fail(Errors.refusal(failure));
             }
         }
     }
 
-    @Override
-    public void onError(Throwable t) {
-        close();
-    }
-
     /** The client gives no more credit and sends no more settlements. */
     @Override
-    public void onCompleted() {
-        finish(to::onCompleted);
+    public void halfClose() {
+        finish(to::end);
     }
 
     /** The client gets everything that was leased for it. Then it can connect to another node. */
     void stop(Refusal why) {
-        finish(() -> to.onError(Errors.status(why)));
+        finish(() -> to.fail(why));
     }
 
     /** Leases nothing more, and ends the stream when all settlements are answered. */

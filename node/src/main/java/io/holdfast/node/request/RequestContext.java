@@ -63,18 +63,27 @@ public record RequestContext(
 
     /** The same context for a part of the work that can end earlier, such as a stream that is closed. */
     public RequestContext until(CompletableFuture<Void> end) {
-        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited, hasSmallWindow);
+        return new RequestContext(
+                caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited, hasSmallWindow);
     }
 
     /** The same context with another deadline, which begins now. For one request of a stream. */
     public RequestContext withDeadline(Duration left) {
         return new RequestContext(
-                caller, from, System.nanoTime() + left.toNanos(), isForwarded, isCounted, cancelled, audited, hasSmallWindow);
+                caller,
+                from,
+                System.nanoTime() + left.toNanos(),
+                isForwarded,
+                isCounted,
+                cancelled,
+                audited,
+                hasSmallWindow);
     }
 
     /** The same context for the further steps of a request that is in the audit log, so that they add no second line. */
     public RequestContext auditedFor(List<Need> needs) {
-        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs, hasSmallWindow);
+        return new RequestContext(
+                caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs, hasSmallWindow);
     }
 
     /** The same context for a producer whose protocol permits only a few unanswered requests. */

@@ -1,12 +1,11 @@
 package io.holdfast.node.security;
 
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.RequestStream;
+import io.holdfast.node.request.ResponseStream;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +16,8 @@ import java.util.function.Consumer;
  * check it again later. When a check fails, the client gets the refusal, and the operation learns that the stream is cancelled. The
  * operation may call it from one thread at a time; checks come on others.
  */
-final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCall {
+final class GuardedStream<Q, R> implements ResponseStream<R>, OpenCall {
+    private final ResponseStream<R> client;
     private final RequestContext context;
     private final String call;
     private final AccessControl access;
@@ -41,26 +41,26 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
             AccessControl access,
             boolean writes,
             AccessTable.Rule<Q> rule,
-            ServerCallStreamObserver<R> client,
+            ResponseStream<R> client,
             Consumer<GuardedStream<Q, R>> onEnd) {
-        super(client);
+        this.client = client;
         this.context = context;
         this.call = call;
         this.access = access;
         this.writes = writes;
         this.rule = rule;
         this.onEnd = onEnd;
-        client.setOnCancelHandler(() -> {
-            end();
+        client.onCancel(() -> {
+            markEnded();
             onCancel.run();
         });
     }
 
     /** The messages of the client, on their way to the operation. */
-    StreamObserver<Q> checked(StreamObserver<Q> operation) {
-        return new StreamObserver<>() {
+    RequestStream<Q> checked(RequestStream<Q> operation) {
+        return new RequestStream<>() {
             @Override
-            public void onNext(Q request) {
+            public void receive(Q request) {
                 try {
                     List<Need> needs = rule.needs(request);
                     if (!hasEnded() && !permitted.containsAll(needs)) {
@@ -71,19 +71,14 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
                     refuse(refusal);
                 }
                 if (start()) {
-                    operation.onNext(request);
+                    operation.receive(request);
                 }
             }
 
             @Override
-            public void onError(Throwable failure) {
-                operation.onError(failure);
-            }
-
-            @Override
-            public void onCompleted() {
+            public void halfClose() {
                 if (!hasEnded()) {
-                    operation.onCompleted();
+                    operation.halfClose();
                 }
             }
         };
@@ -104,7 +99,7 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
             if (ended) {
                 return;
             }
-            client.onError(Errors.status(started && writes ? refusal.withUnknownOutcome() : refusal));
+            client.fail(started && writes ? refusal.withUnknownOutcome() : refusal);
             ended = true;
         }
         onEnd.accept(this);
@@ -121,7 +116,7 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
         return ended;
     }
 
-    private void end() {
+    private void markEnded() {
         synchronized (this) {
             ended = true;
         }
@@ -129,30 +124,30 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
     }
 
     @Override
-    public synchronized void onNext(R response) {
+    public synchronized void send(R response) {
         if (!ended) {
-            client.onNext(response);
+            client.send(response);
         }
     }
 
     @Override
-    public void onError(Throwable failure) {
+    public void fail(Refusal refusal) {
         synchronized (this) {
             if (!ended) {
-                client.onError(failure);
+                client.fail(refusal);
             }
         }
-        end();
+        markEnded();
     }
 
     @Override
-    public void onCompleted() {
+    public void end() {
         synchronized (this) {
             if (!ended) {
-                client.onCompleted();
+                client.end();
             }
         }
-        end();
+        markEnded();
     }
 
     @Override
@@ -161,7 +156,7 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
     }
 
     @Override
-    public void setOnCancelHandler(Runnable handler) {
+    public void onCancel(Runnable handler) {
         onCancel = handler;
     }
 
@@ -175,5 +170,20 @@ final class GuardedStream<Q, R> extends ForwardingResponses<R> implements OpenCa
         if (!ended) {
             client.request(count);
         }
+    }
+
+    @Override
+    public void requestManually() {
+        client.requestManually();
+    }
+
+    @Override
+    public void onReady(Runnable handler) {
+        client.onReady(handler);
+    }
+
+    @Override
+    public void bufferUpTo(int bytes) {
+        client.bufferUpTo(bytes);
     }
 }

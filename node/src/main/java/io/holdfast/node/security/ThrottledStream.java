@@ -1,8 +1,9 @@
 package io.holdfast.node.security;
 
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.RateLimit;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.RequestStream;
+import io.holdfast.node.request.ResponseStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * messages are small and only count. A stream that sends records is not ready while its user is above a limit. Any thread; the operation
  * gets one message at a time, and is never called with this object's lock.
  */
-final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
+final class ThrottledStream<Q, R> implements ResponseStream<R> {
+    private final ResponseStream<R> client;
     private final boolean consumes;
     private final Supplier<@Nullable UserThrottle> throttle;
     private final LongSupplier clock;
@@ -35,19 +37,19 @@ final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
 
     private boolean isPassing;
     private boolean isHalfClosed;
-    private boolean hasFailed;
+    private boolean isGone;
 
     /**
      * @param consumes whether responses can have records
      * @param throttle null while the user has no limits; asked for each message
      */
     ThrottledStream(
-            ServerCallStreamObserver<R> client,
+            ResponseStream<R> client,
             boolean consumes,
             Supplier<@Nullable UserThrottle> throttle,
             LongSupplier clock,
             UserRates.Delay delay) {
-        super(client);
+        this.client = client;
         this.consumes = consumes;
         this.throttle = throttle;
         this.clock = clock;
@@ -55,30 +57,21 @@ final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
     }
 
     /** The messages of the client, on their way to the operation. */
-    StreamObserver<Q> counted(StreamObserver<Q> operation) {
-        return new StreamObserver<>() {
+    RequestStream<Q> counted(RequestStream<Q> operation) {
+        return new RequestStream<>() {
             @Override
-            public void onNext(Q request) {
+            public void receive(Q request) {
                 arrived(() -> held.add(request), operation);
             }
 
             @Override
-            public void onError(Throwable failure) {
-                synchronized (ThrottledStream.this) {
-                    hasFailed = true;
-                    held.clear();
-                }
-                operation.onError(failure);
-            }
-
-            @Override
-            public void onCompleted() {
+            public void halfClose() {
                 arrived(() -> isHalfClosed = true, operation);
             }
         };
     }
 
-    private void arrived(Runnable note, StreamObserver<Q> operation) {
+    private void arrived(Runnable note, RequestStream<Q> operation) {
         synchronized (this) {
             note.run();
             if (isPassing) {
@@ -90,12 +83,12 @@ final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
     }
 
     /** Passes on messages until none is left, or one must wait. */
-    private void pass(StreamObserver<Q> operation) {
+    private void pass(RequestStream<Q> operation) {
         while (true) {
             Q next;
             synchronized (this) {
                 next = held.peek();
-                if (hasFailed || (next == null && !isHalfClosed)) {
+                if (isGone || (next == null && !isHalfClosed)) {
                     isPassing = false;
                     return;
                 }
@@ -109,10 +102,10 @@ final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
                 asked = Math.max(0, asked - 1);
             }
             if (next == null) {
-                operation.onCompleted();
+                operation.halfClose();
                 return;
             }
-            operation.onNext(next);
+            operation.receive(next);
             request(0);
         }
     }
@@ -129,9 +122,9 @@ final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
     }
 
     @Override
-    public void disableAutoRequest() {
+    public void requestManually() {
         asksForEach = true;
-        client.disableAutoRequest();
+        client.requestManually();
     }
 
     @Override
@@ -149,12 +142,12 @@ final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
     }
 
     @Override
-    public void onNext(R response) {
+    public void send(R response) {
         UserThrottle user = consumes ? throttle.get() : null;
         if (user != null) {
             user.response(RecordTraffic.consumedBytes(response), Long.MAX_VALUE, clock.getAsLong());
         }
-        client.onNext(response);
+        client.send(response);
     }
 
     @Override
@@ -173,8 +166,39 @@ final class ThrottledStream<Q, R> extends ForwardingResponses<R> {
     }
 
     @Override
-    public void setOnReadyHandler(Runnable handler) {
+    public void onReady(Runnable handler) {
         onReady = handler;
-        client.setOnReadyHandler(handler);
+        client.onReady(handler);
+    }
+
+    @Override
+    public void onCancel(Runnable handler) {
+        client.onCancel(() -> {
+            synchronized (this) {
+                isGone = true;
+                held.clear();
+            }
+            handler.run();
+        });
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return client.isCancelled();
+    }
+
+    @Override
+    public void bufferUpTo(int bytes) {
+        client.bufferUpTo(bytes);
+    }
+
+    @Override
+    public void end() {
+        client.end();
+    }
+
+    @Override
+    public void fail(Refusal refusal) {
+        client.fail(refusal);
     }
 }

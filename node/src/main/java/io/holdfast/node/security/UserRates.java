@@ -1,11 +1,11 @@
 package io.holdfast.node.security;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.holdfast.consensus.RateLimit;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
@@ -109,7 +109,7 @@ public final class UserRates {
 
     /** The responses of a stream, with the limits of its user. */
     <Q, R> ThrottledStream<Q, R> stream(
-            RequestContext context, MethodDescriptor<Q, R> method, ServerCallStreamObserver<R> client) {
+            RequestContext context, MethodDescriptor<Q, R> method, ResponseStream<R> client) {
         return new ThrottledStream<>(client, RecordTraffic.consumes(method), () -> throttle(context), clock, delay);
     }
 

@@ -1,8 +1,8 @@
 package io.holdfast.node.server;
 
 import com.google.common.util.concurrent.RateLimiter;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
+import io.holdfast.node.request.ResponseStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,17 +14,17 @@ import java.util.concurrent.locks.ReentrantLock;
 final class CheckpointSender {
     private static final long RECEIVER_PATIENCE_SECONDS = 30;
 
-    private final ServerCallStreamObserver<FetchCheckpointResponse> call;
+    private final ResponseStream<FetchCheckpointResponse> call;
     private final RateLimiter bytesPerSecond;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ready = lock.newCondition();
 
     /** @param bytesPerSecond shared by all transfers of the node */
-    CheckpointSender(ServerCallStreamObserver<FetchCheckpointResponse> call, RateLimiter bytesPerSecond) {
+    CheckpointSender(ResponseStream<FetchCheckpointResponse> call, RateLimiter bytesPerSecond) {
         this.call = call;
         this.bytesPerSecond = bytesPerSecond;
-        call.setOnReadyHandler(this::wake);
-        call.setOnCancelHandler(this::wake);
+        call.onReady(this::wake);
+        call.onCancel(this::wake);
     }
 
     private void wake() {
@@ -54,6 +54,6 @@ final class CheckpointSender {
         if (call.isCancelled()) {
             throw new IllegalStateException("the receiver has cancelled the transfer");
         }
-        call.onNext(part);
+        call.send(part);
     }
 }

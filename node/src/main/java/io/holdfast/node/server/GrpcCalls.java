@@ -105,12 +105,11 @@ final class GrpcCalls {
             }
             ServerCallHandler<Q, R> handler = one.method().getType().clientSendsOneMessage()
                     ? ServerCalls.asyncServerStreamingCall((request, to) -> {
-                        StreamObserver<Q> from = one.operation().open(context, (ServerCallStreamObserver<R>) to);
+                        StreamObserver<Q> from = GrpcStream.open(one.operation(), context, to);
                         from.onNext(request);
                         from.onCompleted();
                     })
-                    : ServerCalls.asyncBidiStreamingCall(
-                            to -> one.operation().open(context, (ServerCallStreamObserver<R>) to));
+                    : ServerCalls.asyncBidiStreamingCall(to -> GrpcStream.open(one.operation(), context, to));
             return new OutsideContext<>(handler.startCall(call, headers));
         });
     }

@@ -2,8 +2,6 @@ package io.holdfast.node.server;
 
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
@@ -47,6 +45,7 @@ import io.holdfast.node.replica.Hibernation;
 import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.request.StreamOperation;
 import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
@@ -274,9 +273,7 @@ public final class NodeOperations {
     }
 
     private void fetchCheckpoint(
-            RequestContext context,
-            FetchCheckpointRequest request,
-            ServerCallStreamObserver<FetchCheckpointResponse> call) {
+            RequestContext context, FetchCheckpointRequest request, ResponseStream<FetchCheckpointResponse> call) {
         CheckpointSender sender = new CheckpointSender(call, copyRate);
         senders.execute(() -> {
             try {
@@ -291,12 +288,11 @@ public final class NodeOperations {
                 } else {
                     ready().sendCheckpoint(request.getMinIndex(), sender::send);
                 }
-                call.onCompleted();
+                call.end();
             } catch (IOException | RuntimeException e) {
                 LOG.info("could not send a checkpoint: {}", e.getMessage());
                 if (!call.isCancelled()) {
-                    call.onError(
-                            Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException());
+                    call.fail(Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, String.valueOf(e.getMessage())));
                 }
             }
         });

@@ -37,7 +37,7 @@ class PublishStreamCallTest {
     @Test
     void shouldNotHoldBackResultsForAPartitionThatIsStuck() {
         publish(3);
-        call.onCompleted();
+        call.halfClose();
 
         IntStream.of(0, 2).forEach(this::complete);
         timers.remove(0).run();
@@ -80,7 +80,7 @@ class PublishStreamCallTest {
     }
 
     private void publish(int batches) {
-        call.onNext(PublishBatchesRequest.newBuilder()
+        call.receive(PublishBatchesRequest.newBuilder()
                 .addAllBatches(Collections.nCopies(batches, PublishStreamRequest.getDefaultInstance()))
                 .build());
     }

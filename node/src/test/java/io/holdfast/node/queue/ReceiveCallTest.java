@@ -51,10 +51,10 @@ class ReceiveCallTest {
 
     private ReceiveCall callWithOneRecord() {
         ReceiveCall call = new ReceiveCall(RequestContext.ofNode(1), client, queues, Runnable::run, timer);
-        call.onNext(ReceiveRequest.newBuilder()
+        call.receive(ReceiveRequest.newBuilder()
                 .setOpen(PollRequest.newBuilder().setTopic("t").setGroup("g").setMember("m"))
                 .build());
-        call.onNext(ReceiveRequest.newBuilder()
+        call.receive(ReceiveRequest.newBuilder()
                 .setCredit(Credit.newBuilder().setRecords(2))
                 .build());
         queues.answer();
@@ -68,11 +68,11 @@ class ReceiveCallTest {
     void shouldLeaseNothingAfterTheClientHasEndedItsSide() {
         queues.settled = new CompletableFuture<>();
         ReceiveCall call = callWithOneRecord();
-        call.onNext(ReceiveRequest.newBuilder()
+        call.receive(ReceiveRequest.newBuilder()
                 .setSettle(SettleRequest.getDefaultInstance())
                 .build());
 
-        call.onCompleted();
+        call.halfClose();
         queues.answer();
 
         assertThat(queues.released).containsExactly(RECORD);
@@ -90,7 +90,7 @@ class ReceiveCallTest {
     void shouldSendWhatItHasLeasedBeforeTheNodeStops() {
         queues.settled = new CompletableFuture<>();
         ReceiveCall call = callWithOneRecord();
-        call.onNext(ReceiveRequest.newBuilder()
+        call.receive(ReceiveRequest.newBuilder()
                 .setSettle(SettleRequest.getDefaultInstance())
                 .build());
 

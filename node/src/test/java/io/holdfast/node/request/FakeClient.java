@@ -1,15 +1,14 @@
 package io.holdfast.node.request;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.holdfast.consensus.Refusal;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The client's side of a stream. It records what an operation sends. */
-public final class FakeClient<R> extends ServerCallStreamObserver<R> {
+public final class FakeClient<R> implements ResponseStream<R> {
     public final List<R> received = new CopyOnWriteArrayList<>();
-    /** "completed", or a failure. */
+    /** "completed", or the reason of a refusal. */
     public final List<String> ended = new CopyOnWriteArrayList<>();
 
     public volatile boolean ready = true;
@@ -21,25 +20,25 @@ public final class FakeClient<R> extends ServerCallStreamObserver<R> {
 
     public int readyBytes;
 
-    private volatile Throwable failure;
+    private volatile Refusal failure;
 
     public Refusal refusal() {
-        return Errors.refusal(Objects.requireNonNull(failure, "the stream goes on"));
+        return Objects.requireNonNull(failure, "the stream goes on");
     }
 
     @Override
-    public void onNext(R response) {
+    public void send(R response) {
         received.add(response);
     }
 
     @Override
-    public void onError(Throwable cause) {
+    public void fail(Refusal cause) {
         failure = cause;
-        ended.add(cause.toString());
+        ended.add(cause.reason().name());
     }
 
     @Override
-    public void onCompleted() {
+    public void end() {
         ended.add("completed");
     }
 
@@ -54,17 +53,17 @@ public final class FakeClient<R> extends ServerCallStreamObserver<R> {
     }
 
     @Override
-    public void setOnReadyThreshold(int bytes) {
+    public void bufferUpTo(int bytes) {
         readyBytes = bytes;
     }
 
     @Override
-    public void setOnReadyHandler(Runnable handler) {
+    public void onReady(Runnable handler) {
         onReady = handler;
     }
 
     @Override
-    public void setOnCancelHandler(Runnable handler) {
+    public void onCancel(Runnable handler) {
         onCancel = handler;
     }
 
@@ -74,14 +73,5 @@ public final class FakeClient<R> extends ServerCallStreamObserver<R> {
     }
 
     @Override
-    public void disableAutoRequest() {}
-
-    @Override
-    public void disableAutoInboundFlowControl() {}
-
-    @Override
-    public void setCompression(String compression) {}
-
-    @Override
-    public void setMessageCompression(boolean enable) {}
+    public void requestManually() {}
 }

@@ -2,13 +2,13 @@ package io.holdfast.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.stub.StreamObserver;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.RequestStream;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.util.ArrayList;
@@ -38,29 +38,14 @@ class GuardedStreamTest {
                 ended -> {});
     }
 
-    private StreamObserver<String> operation() {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(String request) {
-                operated.add(request);
-            }
-
-            @Override
-            public void onError(Throwable failure) {}
-
-            @Override
-            public void onCompleted() {}
-        };
-    }
-
     /** The operation may be about to store the record. A client that believed otherwise would send it again. */
     @Test
     void shouldNotDenyWhatTheOperationMayHaveWritten() {
         GuardedStream<String, String> stream = stream(true);
-        StreamObserver<String> requests = stream.checked(operation());
-        requests.onNext("record");
+        RequestStream<String> requests = stream.checked(operated::add);
+        requests.receive("record");
         stream.checkAgain();
-        requests.onNext("too late");
+        requests.receive("too late");
 
         assertThat(client.refusal().reason()).isEqualTo(ErrorReason.ERROR_REASON_UNAUTHENTICATED);
         assertThat(client.refusal().outcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
@@ -70,18 +55,17 @@ class GuardedStreamTest {
     @Test
     void shouldSayThatNothingWasWrittenIfTheOperationGotNothing() {
         GuardedStream<String, String> stream = stream(true);
-        StreamObserver<String> requests = stream.checked(operation());
+        RequestStream<String> requests = stream.checked(operated::add);
         stream.checkAgain();
-        requests.onNext("record");
+        requests.receive("record");
 
         assertThat(client.refusal().outcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);
         assertThat(operated).isEmpty();
     }
 
-    /** gRPC has a default for the method, which does nothing. */
     @Test
     void shouldPassOnHowMuchTheOperationWantsBuffered() {
-        stream(false).setOnReadyThreshold(512 << 10);
+        stream(false).bufferUpTo(512 << 10);
 
         assertThat(client.readyBytes).isEqualTo(512 << 10);
     }
@@ -89,7 +73,7 @@ class GuardedStreamTest {
     @Test
     void shouldSayThatAReaderHasWrittenNothing() {
         GuardedStream<String, String> stream = stream(false);
-        stream.checked(operation()).onNext("read");
+        stream.checked(operated::add).receive("read");
         stream.checkAgain();
 
         assertThat(client.refusal().outcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);

@@ -3,7 +3,6 @@ package io.holdfast.node.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataCommands;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -17,6 +16,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.RequestStream;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
@@ -204,7 +204,7 @@ class UserRatesTest {
         ThrottledStream<ReadStreamRequest, ReadStreamResponse> stream =
                 rates.stream(waiting(2), LogServiceGrpc.getReadStreamMethod(), new FakeClient<>());
         List<Boolean> wakes = new ArrayList<>();
-        stream.setOnReadyHandler(() -> wakes.add(stream.isReady()));
+        stream.onReady(() -> wakes.add(stream.isReady()));
 
         assertThat(stream.isReady()).isFalse();
         pass(98);
@@ -217,23 +217,32 @@ class UserRatesTest {
     void shouldHoldTheBatchOfANewStreamAndAskForNoOther() {
         publish(2);
         FakeClient<PublishStreamResponse> client = new FakeClient<>();
-        FakeClient<PublishStreamRequest> operation = new FakeClient<>();
+        List<String> operated = new ArrayList<>();
         ThrottledStream<PublishStreamRequest, PublishStreamResponse> stream =
                 rates.stream(waiting(2), LogServiceGrpc.getPublishStreamMethod(), client);
-        stream.disableAutoRequest();
+        stream.requestManually();
         stream.request(4);
-        StreamObserver<PublishStreamRequest> requests = stream.counted(operation);
+        RequestStream<PublishStreamRequest> requests = stream.counted(new RequestStream<>() {
+            @Override
+            public void receive(PublishStreamRequest request) {
+                operated.add("batch");
+            }
 
-        requests.onNext(PublishStreamRequest.newBuilder().setBatch(bytes(LARGE)).build());
-        requests.onCompleted();
+            @Override
+            public void halfClose() {
+                operated.add("end");
+            }
+        });
+
+        requests.receive(
+                PublishStreamRequest.newBuilder().setBatch(bytes(LARGE)).build());
+        requests.halfClose();
         pass(98);
-        assertThat(operation.received).isEmpty();
-        assertThat(operation.ended).isEmpty();
+        assertThat(operated).isEmpty();
         assertThat(client.requested).isEqualTo(1);
 
         pass(2);
-        assertThat(operation.received).hasSize(1);
-        assertThat(operation.ended).hasSize(1);
+        assertThat(operated).containsExactly("batch", "end");
         assertThat(stream.isReady()).as("the acknowledgement does not wait").isTrue();
     }
 }

@@ -1,8 +1,7 @@
 package io.holdfast.node.gateway.kafka.log;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
+import io.holdfast.node.gateway.BatchStream;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.log.TimestampRules;
@@ -11,7 +10,6 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.BatchStored;
-import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.Sequence;
@@ -19,10 +17,7 @@ import io.holdfast.v1.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -34,7 +29,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the batches of one connection, as a client of the API's PublishStream. Whatever {@code acks} says, an answer means that a majority
+ * Writes the batches of one connection, through a {@link BatchStream}. Whatever {@code acks} says, an answer means that a majority
  * has flushed the batch. Called by one thread at a time; answers come on others.
  */
 public final class KafkaProduce {
@@ -45,12 +40,11 @@ public final class KafkaProduce {
 
     private final GatewayOperations operations;
     private final Supplier<RequestContext> context;
-    private final AtomicLong correlations = new AtomicLong();
-    private final Map<Long, CompletableFuture<PublishStreamResponse>> unanswered = new ConcurrentHashMap<>();
-    private final Responses responses = new Responses();
     private final KafkaSequences sequences;
     private final PipelinedBatches pipelined;
-    private @Nullable StreamObserver<PublishStreamRequest> stream;
+    private @Nullable BatchStream stream;
+    /** How many more batches the current request may have. */
+    private int batchesLeft;
 
     public KafkaProduce(NodeContext node, GatewayOperations operations, Supplier<RequestContext> context) {
         this.operations = operations;
@@ -63,12 +57,12 @@ public final class KafkaProduce {
     public CompletableFuture<@Nullable ProduceResponseData> produce(ProduceRequestData request) {
         ProduceResponseData response = new ProduceResponseData();
         List<CompletableFuture<PartitionProduceResponse>> partitions = new ArrayList<>();
-        long lastCorrelation = correlations.get() + BATCHES_MAX;
+        batchesLeft = BATCHES_MAX;
         for (TopicProduceData topic : request.topicData()) {
             TopicProduceResponse answers = new TopicProduceResponse().setName(topic.name());
             response.responses().add(answers);
             for (PartitionProduceData partition : topic.partitionData()) {
-                partitions.add(store(topic.name(), partition, lastCorrelation).thenApply(stored -> {
+                partitions.add(store(topic.name(), partition).thenApply(stored -> {
                     synchronized (answers) {
                         answers.partitionResponses().add(stored);
                     }
@@ -88,8 +82,7 @@ public final class KafkaProduce {
                 });
     }
 
-    private CompletableFuture<PartitionProduceResponse> store(
-            String topic, PartitionProduceData partition, long lastCorrelation) {
+    private CompletableFuture<PartitionProduceResponse> store(String topic, PartitionProduceData partition) {
         PartitionProduceResponse answer =
                 new PartitionProduceResponse().setIndex(partition.index()).setBaseOffset(-1);
         if (!(partition.records() instanceof MemoryRecords records)) {
@@ -102,10 +95,11 @@ public final class KafkaProduce {
         CompletableFuture<PartitionProduceResponse> result = CompletableFuture.completedFuture(answer);
         ByteBuffer all = records.buffer().duplicate();
         while (all.hasRemaining()) {
-            if (correlations.get() >= lastCorrelation) {
+            if (batchesLeft == 0) {
                 return result.thenApply(before -> before.setErrorCode(KafkaErrors.INVALID_REQUEST)
                         .setErrorMessage("send at most " + BATCHES_MAX + " batches in a request"));
             }
+            batchesLeft--;
             int size = RecordBatch.sizeAt(all);
             // What is not a batch is refused as one, with the reason.
             int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
@@ -117,38 +111,23 @@ public final class KafkaProduce {
     }
 
     private CompletableFuture<PublishStreamResponse> send(TopicPartition target, ByteBuffer batch) {
-        PublishStreamRequest.Builder request = PublishStreamRequest.newBuilder()
-                .setCorrelationId(correlations.incrementAndGet())
-                .setPartition(target)
-                .setBatch(UnsafeByteOperations.unsafeWrap(batch));
+        PublishStreamRequest.Builder request =
+                PublishStreamRequest.newBuilder().setPartition(target).setBatch(UnsafeByteOperations.unsafeWrap(batch));
         Sequence sequence = batch.remaining() < RecordBatch.HEADER_BYTES ? null : sequences.of(target, batch);
         return sequence == null
-                ? send(request)
+                ? stream().publish(request)
                 : pipelined.send(
                         target,
                         sequence,
                         new RecordBatch(batch).recordCount(),
-                        place -> send(request.setSequence(place)));
+                        place -> stream().publish(request.setSequence(place)));
     }
 
-    private CompletableFuture<PublishStreamResponse> send(PublishStreamRequest.Builder request) {
-        CompletableFuture<PublishStreamResponse> answer = new CompletableFuture<>();
-        unanswered.put(request.getCorrelationId(), answer);
-        if (responses.isCancelled()) { // the stream has failed, and answers nothing more
-            answer.cancel(false);
-        } else {
-            stream().onNext(request.build());
+    private BatchStream stream() {
+        if (stream == null) {
+            stream = new BatchStream(operations, context.get().withSmallWindow());
         }
-        return answer;
-    }
-
-    private StreamObserver<PublishStreamRequest> stream() {
-        StreamObserver<PublishStreamRequest> open = stream;
-        if (open == null) {
-            open = operations.streaming(LogServiceGrpc.getPublishStreamMethod()).open(context.get().withSmallWindow(), responses);
-            stream = open;
-        }
-        return open;
+        return stream;
     }
 
     private static PartitionProduceResponse add(
@@ -169,84 +148,10 @@ public final class KafkaProduce {
                         .setLogStartOffset(0);
     }
 
-    /** Ends the stream when all batches have their result. Until then they count for the memory of requests. */
+    /** Ends the stream when all batches have their result. */
     public void close() {
-        CompletableFuture.allOf(unanswered.values().toArray(CompletableFuture[]::new))
-                .whenComplete((ok, failure) -> responses.cancel());
-    }
-
-    /** Stands where gRPC has the client of a stream. */
-    private final class Responses extends ServerCallStreamObserver<PublishStreamResponse> {
-        private volatile Runnable onCancel = () -> {};
-        private volatile boolean cancelled;
-
-        void cancel() {
-            cancelled = true;
-            onCancel.run();
-        }
-
-        @Override
-        public void onNext(PublishStreamResponse response) {
-            CompletableFuture<PublishStreamResponse> answer = unanswered.remove(response.getCorrelationId());
-            if (answer != null) {
-                answer.complete(response);
-            }
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            cancelled = true;
-            unanswered.values().forEach(answer -> answer.completeExceptionally(failure));
-        }
-
-        @Override
-        public void onCompleted() {
-            cancelled = true;
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return cancelled;
-        }
-
-        @Override
-        public void setOnCancelHandler(Runnable handler) {
-            onCancel = handler;
-        }
-
-        @Override
-        public boolean isReady() {
-            return !cancelled;
-        }
-
-        @Override
-        public void setOnReadyHandler(Runnable handler) {
-            // It is always ready.
-        }
-
-        @Override
-        public void request(int count) {
-            // The connection bounds what is unanswered.
-        }
-
-        @Override
-        public void disableAutoRequest() {
-            // As above.
-        }
-
-        @Override
-        public void disableAutoInboundFlowControl() {
-            // As above.
-        }
-
-        @Override
-        public void setCompression(String compression) {
-            // There is none.
-        }
-
-        @Override
-        public void setMessageCompression(boolean enable) {
-            // There is none.
+        if (stream != null) {
+            stream.close();
         }
     }
 }
