@@ -67,7 +67,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
     private final UserRates rates;
     private final Executor inOrder;
     private final KafkaProduce produce;
-    private final KafkaShares shares;
+
     private final KafkaSasl sasl;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final RequestOrder order;
@@ -77,6 +77,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
     private volatile CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
 
     private volatile @Nullable Caller caller;
+
+    /** Null until the client is a share consumer. */
+    private @Nullable KafkaShares shares;
 
     /** @param response null for a request that gets none */
     private record Answer(
@@ -102,7 +105,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
         this.order = new RequestOrder(inOrder, closed);
         this.sasl = new KafkaSasl(node.state(), authenticator, this);
         this.produce = new KafkaProduce(node, operations, this::context);
-        this.shares = calls.newShares();
     }
 
     /** The handler that comes before this one in the pipeline. */
@@ -177,8 +179,17 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
         return produce;
     }
 
-    KafkaShares shares() {
+    synchronized KafkaShares shares() {
+        if (shares == null) {
+            shares = calls.newShares();
+        }
         return shares;
+    }
+
+    private synchronized void closeShares() {
+        if (shares != null) {
+            shares.close();
+        }
     }
 
     @Override
@@ -347,7 +358,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Kafk
         inOrder.execute(() -> admitted.whenCompleteAsync(
                 (ok, failure) -> {
                     produce.close();
-                    shares.close();
+                    closeShares();
                 },
                 inOrder));
     }
