@@ -8,5 +8,11 @@ package io.holdfast.consensus.component;
  * @param nowMs the partition's clock, in milliseconds since 1970; it never decreases
  * @param logStart first offset in the log
  * @param logEnd offset of the next record
+ * @param transactions those of the partition, including the changes of the commands before this one
  */
-public record AppliedEntry(long index, long term, long nowMs, long logStart, long logEnd) {}
+public record AppliedEntry(long index, long term, long nowMs, long logStart, long logEnd, Transactions transactions) {
+    /** The end of the log for readers of committed records. */
+    public long stableOffset() {
+        return transactions.stableOffset(logEnd);
+    }
+}

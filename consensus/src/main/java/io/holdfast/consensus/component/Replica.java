@@ -69,10 +69,14 @@ public interface Replica {
 
     ReadableLog log();
 
+    /** The offset that the next record gets. */
     long highWatermark();
 
+    /** The end of the log for readers of committed records: the first offset of the oldest open transaction, or the high watermark. */
+    long stableOffset();
+
     /**
-     * Runs {@code wake} once the record at this offset can be read: immediately, or later on the apply thread. The callback must not block;
+     * Runs {@code wake} once the stable offset is above this offset: immediately, or later on the apply thread. The callback must not block;
      * it only passes the work to another thread.
      *
      * @return cancels the wait; has no effect after {@code wake} has run

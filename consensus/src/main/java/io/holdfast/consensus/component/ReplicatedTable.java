@@ -2,6 +2,7 @@ package io.holdfast.consensus.component;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -33,4 +34,10 @@ public interface ReplicatedTable {
 
     /** Called when the partition's log has a new start offset. */
     default void logTrimmed(long startOffset) {}
+
+    /**
+     * Called when a transaction is committed or aborted, after the records of an aborted one were removed. An end can be repeated or late,
+     * and the transaction may have written nothing here. A table therefore acts only on what it holds under this producer id and number.
+     */
+    default void transactionEnded(TransactionEnd end, AppliedEntry entry) throws IOException {}
 }

@@ -9,6 +9,7 @@ import io.holdfast.consensus.producer.ProducerTable.Verdict;
 import io.holdfast.consensus.queue.QueueTable;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.consensus.schedule.ScheduleTable;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchReply;
 import io.holdfast.internal.v1.BatchResult;
@@ -31,12 +32,19 @@ final class BatchApplier {
     private final ScheduleTable schedule;
     private final DedupTable dedup;
     private final QueueTable queues;
+    private final OpenTransactions transactions;
     /** The longest deduplication window among the batches of the current entry. */
     private long windowMs;
     /** Version of the topic's keys. A batch that was routed by key under an older version may belong to another partition. */
     private long keysVersion;
 
-    BatchApplier(ProducerTable producers, ScheduleTable schedule, DedupTable dedup, QueueTable queues) {
+    BatchApplier(
+            ProducerTable producers,
+            ScheduleTable schedule,
+            DedupTable dedup,
+            QueueTable queues,
+            OpenTransactions transactions) {
+        this.transactions = transactions;
         this.producers = producers;
         this.schedule = schedule;
         this.dedup = dedup;
@@ -64,6 +72,10 @@ final class BatchApplier {
             return queues.redriveCopy(letter.getQueueGroupId(), letter.getNumber(), endOfLog)
                     ? appended(endOfLog, 0)
                     : refused(BatchResult.BATCH_RESULT_DUPLICATE_OFFSET_UNKNOWN, 0);
+        }
+        // Before the test for duplicates, so that a repeated batch of an aborted transaction is not reported as stored.
+        if (batch.hasTransaction() && !transactions.accepts(batch.getTransaction())) {
+            return refused(BatchResult.BATCH_RESULT_TRANSACTION_NOT_OPEN, 0);
         }
         Decision decision = batch.getProducerId() == 0
                 ? Decision.of(Verdict.APPEND, 0)
@@ -119,6 +131,9 @@ final class BatchApplier {
             enterProducer(batch, skip, endOfLog, null, nowMs);
             for (int i = 0; i < ids.size(); i++) {
                 dedup.add(ids.get(i), nowMs, endOfLog + i, null);
+            }
+            if (batch.hasTransaction()) {
+                transactions.appended(batch.getTransaction(), endOfLog, batch.getRecordCount() - skip);
             }
             return appended(endOfLog, skip);
         }

@@ -33,6 +33,7 @@ final class HibernatedLog implements Closeable {
     private final CheckpointRows rows;
     private final long rowsGeneration;
     private final CompactionState compaction;
+    private final long stableOffset;
     /** Tables that stay in memory, by table id. Guarded by itself. */
     private final Map<Integer, ReplicatedTable> kept = new HashMap<>();
 
@@ -53,6 +54,8 @@ final class HibernatedLog implements Closeable {
         this.checkpoint = stored == null ? LogCheckpoint.EMPTY : CheckpointRows.toLog(stored);
         this.compaction = stored == null ? CompactionState.getDefaultInstance() : stored.getCompaction();
         this.rowsGeneration = stored == null ? 0 : stored.getRowsGeneration();
+        this.stableOffset =
+                stored != null && stored.hasStableOffset() ? stored.getStableOffset() : checkpoint.nextOffset();
     }
 
     /** Raft index of the last entry that the log includes. */
@@ -66,6 +69,10 @@ final class HibernatedLog implements Closeable {
 
     long nextOffset() {
         return checkpoint.nextOffset();
+    }
+
+    long stableOffset() {
+        return stableOffset;
     }
 
     long bytesOnDisk() {

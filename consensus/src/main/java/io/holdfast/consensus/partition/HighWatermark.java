@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The first offset that is not yet applied, and the readers that wait for later offsets. The apply thread advances it; any thread may read
+ * An end of a log ({@link LogEnds}), and the readers that wait for later offsets. The apply thread advances it; any thread may read
  * it and wait. Not stored: it follows from the log.
  */
 final class HighWatermark {

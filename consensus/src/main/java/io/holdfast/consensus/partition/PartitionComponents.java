@@ -18,6 +18,8 @@ import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.schedule.ScheduledRecord;
+import io.holdfast.consensus.transaction.OpenTransactions;
+import io.holdfast.consensus.transaction.ReplicaTransactions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -31,8 +33,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public record PartitionComponents(
         QueueResources queues, ConsumerGroupResources consumerGroups, ScheduleResources schedules) {
-    static final List<TableType<?>> TABLES =
-            List.of(ProducerTable.TYPE, QueueTable.TYPE, ConsumerGroupTable.TYPE, ScheduleTable.TYPE, DedupTable.TYPE);
+    static final List<TableType<?>> TABLES = List.of(
+            ProducerTable.TYPE,
+            QueueTable.TYPE,
+            ConsumerGroupTable.TYPE,
+            ScheduleTable.TYPE,
+            DedupTable.TYPE,
+            OpenTransactions.TYPE);
 
     List<ReplicaComponent> of(PartitionReplica replica) {
         return List.<ReplicaComponent>of(
@@ -41,6 +48,7 @@ public record PartitionComponents(
                 new ReplicaConsumerGroups(replica, consumerGroups),
                 new ReplicaSchedule(replica, schedules, record -> append(replica, record)),
                 new ReplicaMessageIds(replica),
+                new ReplicaTransactions(replica),
                 new ReplicaCompaction(replica));
     }
 

@@ -151,15 +151,7 @@ public final class PartitionHost {
             PartitionPaths paths = paths(group);
             DurableDirectory.create(paths.root());
             PartitionMachine machine = new PartitionMachine(
-                    group,
-                    paths,
-                    logSettings,
-                    replica.waterMark(),
-                    payloadReaders,
-                    tables,
-                    source,
-                    listener,
-                    installer);
+                    group, paths, logSettings, replica.ends(), payloadReaders, tables, source, listener, installer);
             replica.group().open(peers, machine);
             replica.opened(machine);
         } catch (IOException | RuntimeException e) {

@@ -62,7 +62,7 @@ final class PartitionMachine extends GroupMachine {
     private final CheckpointRows rows;
     private final CheckpointSource source;
     private final CheckpointTransfers transfers = new CheckpointTransfers(System::nanoTime);
-    private final HighWatermark highWatermark;
+    private final LogEnds ends;
     /** Held for writing while a copied log replaces the current one. Taken after the state lock if both are needed. */
     private final ReadWriteLock replacing = new ReentrantReadWriteLock();
 
@@ -75,7 +75,7 @@ final class PartitionMachine extends GroupMachine {
             GroupId group,
             PartitionPaths paths,
             LogSettings logSettings,
-            HighWatermark highWatermark,
+            LogEnds ends,
             PayloadReaders payloadReaders,
             StateTables tables,
             CheckpointSource source,
@@ -85,7 +85,7 @@ final class PartitionMachine extends GroupMachine {
         this.paths = paths;
         this.identity = new LogIdentity(group.topicId(), group.partition());
         this.logSettings = logSettings;
-        this.highWatermark = highWatermark;
+        this.ends = ends;
         this.payloadReaders = payloadReaders;
         this.rows = new CheckpointRows(tables, group);
         this.source = source;
@@ -131,7 +131,7 @@ final class PartitionMachine extends GroupMachine {
         restoreMembers(checkpoint.getMembers().asReadOnlyByteBuffer());
         logFolder = checkpoint.getLogFolder();
         log = opened;
-        highWatermark.set(opened.nextOffset());
+        ends.set(opened.nextOffset(), state().stableOffset(opened.nextOffset()));
     }
 
     private PartitionLog open(String folder, LogCheckpoint checkpoint, ExpectedFrames expected) throws IOException {
@@ -252,7 +252,8 @@ final class PartitionMachine extends GroupMachine {
 
     @Override
     protected void applied() {
-        highWatermark.advance(log().nextOffset());
+        long end = log().nextOffset();
+        ends.advance(end, state().stableOffset(end));
     }
 
     /** Asks the state a short question, under the state lock. */

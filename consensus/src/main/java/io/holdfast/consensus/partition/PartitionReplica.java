@@ -16,6 +16,8 @@ import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
+import io.holdfast.consensus.transaction.OpenTransaction;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ComponentCommand;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
@@ -42,7 +44,7 @@ public final class PartitionReplica implements Replica {
     private final IntFunction<String> addressOf;
     private final LongSupplier clockMs;
     private final Activator activator;
-    private final HighWatermark highWatermark = new HighWatermark();
+    private final LogEnds ends = new LogEnds();
     private final ReplicaLog log;
     private final LogCommands commands = new LogCommands(this);
     private final ReplicaWrites writes;
@@ -79,7 +81,7 @@ public final class PartitionReplica implements Replica {
         this.writes = new ReplicaWrites(this, activator, resources);
         this.barriers = new ReadBarriers(group, addressOf);
         this.components = components.of(this);
-        highWatermark.set(hibernatedLog.nextOffset());
+        ends.set(hibernatedLog.nextOffset(), hibernatedLog.stableOffset());
     }
 
     @Override
@@ -124,8 +126,8 @@ public final class PartitionReplica implements Replica {
 
     // ---- opening and closing; the host calls these, one thread at a time
 
-    HighWatermark waterMark() {
-        return highWatermark;
+    LogEnds ends() {
+        return ends;
     }
 
     /** Called before Raft opens. After that, the replica may vote and receive entries. */
@@ -167,7 +169,7 @@ public final class PartitionReplica implements Replica {
     void gone() {
         lifecycle.failed("this node no longer has a replica of the partition");
         writes.refuseWaiting();
-        highWatermark.wakeAll();
+        ends.wakeAll();
     }
 
     /** Called when this node leads the partition and accepts writes. */
@@ -202,7 +204,7 @@ public final class PartitionReplica implements Replica {
 
     /**
      * Time since the last use: an append, a read at the leader, or a read barrier. Zero while a component is active, for example because a
-     * lease is open, a consumer group has members, a record is due soon, or files still hold bytes of removed records.
+     * lease or transaction is open, a consumer group has members, a record is due soon, or files still hold bytes of removed records.
      */
     public long idleNanos() {
         return components.stream().anyMatch(ReplicaComponent::isActive) ? 0 : System.nanoTime() - usedNanos;
@@ -324,17 +326,32 @@ public final class PartitionReplica implements Replica {
 
     @Override
     public long highWatermark() {
-        return highWatermark.value();
+        return ends.applied().value();
+    }
+
+    @Override
+    public long stableOffset() {
+        return ends.stable().value();
+    }
+
+    /** The transactions that are open in this replica, by first offset. Those without records come last. */
+    public List<OpenTransaction> openTransactions() {
+        return ask(OpenTransactions.TYPE, OpenTransactions::list);
     }
 
     @Override
     public Runnable whenReadable(long offset, Runnable wake) {
-        return highWatermark.whenPassed(offset, wake);
+        return ends.stable().whenPassed(offset, wake);
+    }
+
+    /** Like {@link #whenReadable}, but waits for the high watermark: the record may belong to an open transaction. */
+    public Runnable whenAppended(long offset, Runnable wake) {
+        return ends.applied().whenPassed(offset, wake);
     }
 
     /** Number of reads that wait for records of this replica. */
     public int waiters() {
-        return highWatermark.waiters();
+        return ends.waiters();
     }
 
     @Override

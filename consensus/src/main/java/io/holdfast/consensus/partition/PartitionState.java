@@ -10,18 +10,22 @@ import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.queue.QueueTable;
 import io.holdfast.consensus.schedule.ScheduleTable;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchReply;
 import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.CompactionState;
 import io.holdfast.internal.v1.ComponentCommand;
+import io.holdfast.internal.v1.EndTransactionsCommand;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitState;
+import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.storage.log.AcceptedBatch;
 import io.holdfast.storage.log.FrameId;
+import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.log.PartitionLog;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
@@ -39,7 +43,7 @@ final class PartitionState {
     private final CheckpointRows rows;
     private final long rowsGeneration;
     private final Map<Integer, ReplicatedTable> tables = new HashMap<>();
-    private final ProducerTable producers;
+    private final OpenTransactions transactions;
     private final BatchApplier admission;
     private long nowMs;
     private SplitState split;
@@ -52,9 +56,13 @@ final class PartitionState {
         for (TableType<?> type : PartitionComponents.TABLES) {
             tables.put(type.id(), type.loader().load(rows.of(type, rowsGeneration)));
         }
-        producers = table(ProducerTable.TYPE);
-        admission =
-                new BatchApplier(producers, table(ScheduleTable.TYPE), table(DedupTable.TYPE), table(QueueTable.TYPE));
+        transactions = table(OpenTransactions.TYPE);
+        admission = new BatchApplier(
+                table(ProducerTable.TYPE),
+                table(ScheduleTable.TYPE),
+                table(DedupTable.TYPE),
+                table(QueueTable.TYPE),
+                transactions);
         nowMs = checkpoint.getNowMs();
         split = checkpoint.getSplit();
         compaction = checkpoint.getCompaction();
@@ -78,6 +86,10 @@ final class PartitionState {
                 .setRowsGeneration(rowsGeneration)
                 .setSplit(split)
                 .setCompaction(compaction);
+        long stable = stableOffset(checkpoint.getNextOffset());
+        if (stable < checkpoint.getNextOffset()) {
+            checkpoint.setStableOffset(stable);
+        }
         rows.store(checkpoint.build(), update);
     }
 
@@ -103,7 +115,8 @@ final class PartitionState {
             case APPEND -> append(id, command.getAppend(), log, reply);
             case TRIM -> {
                 long needed = table(QueueTable.TYPE).needed(command.getTrim().getQueueGroupIdsList());
-                log.trim(Math.min(command.getTrim().getBeforeOffset(), needed));
+                log.trim(Math.min(
+                        command.getTrim().getBeforeOffset(), Math.min(needed, stableOffset(log.nextOffset()))));
                 tables.values().forEach(table -> table.logTrimmed(log.startOffset()));
             }
             case SPLIT -> {
@@ -124,13 +137,19 @@ final class PartitionState {
                 // the entry holds only commands of components
             }
         }
-        AppliedEntry entry = new AppliedEntry(id.index(), id.term(), nowMs, log.startOffset(), log.nextOffset());
+        AppliedEntry entry =
+                new AppliedEntry(id.index(), id.term(), nowMs, log.startOffset(), log.nextOffset(), transactions);
         for (ComponentCommand component : command.getComponentsList()) {
             ReplicatedTable table = tables.get(component.getComponent());
             if (table == null) {
                 throw laterVersion(id);
             }
-            MessageLite answer = table.apply(component.getCommand(), entry);
+            MessageLite answer = null;
+            if (component.getComponent() == OpenTransactions.TYPE.id()) {
+                end(EndTransactionsCommand.parseFrom(component.getCommand()), entry, log);
+            } else {
+                answer = table.apply(component.getCommand(), entry);
+            }
             reply.addComponents(answer == null ? ByteString.EMPTY : answer.toByteString());
         }
         return reply.setLogStartOffset(log.startOffset())
@@ -169,7 +188,25 @@ final class PartitionState {
         }
     }
 
+    /** The end of a transaction concerns the log and all tables. */
+    private void end(EndTransactionsCommand command, AppliedEntry entry, PartitionLog log) throws IOException {
+        for (TransactionEnd end : command.getEndsList()) {
+            List<OffsetRange> aborted = transactions.end(end, nowMs);
+            if (!aborted.isEmpty()) {
+                log.remove(aborted);
+            }
+            for (TableType<?> type : PartitionComponents.TABLES) {
+                table(type).transactionEnded(end, entry);
+            }
+        }
+    }
+
     // ---- what it holds
+
+    /** The end of the log for readers of committed records. */
+    long stableOffset(long logEnd) {
+        return transactions.stableOffset(logEnd);
+    }
 
     /** The table of a component. */
     @SuppressWarnings("unchecked") // the loader of each type creates its table

@@ -9,8 +9,10 @@ import io.holdfast.consensus.proposal.EntryBatcher;
 import io.holdfast.consensus.proposal.EntryEncoder;
 import io.holdfast.consensus.proposal.EntryPacing;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.transaction.ReplicaTransactions;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
+import io.holdfast.internal.v1.TransactionEnd;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -155,6 +157,14 @@ public final class ReplicaWrites {
     }
 
     // ---- commands
+
+    /**
+     * Commits or aborts a transaction in this partition. Completes, possibly on the apply thread, when this replica has applied the end. It
+     * is safe to repeat the call.
+     */
+    public CompletableFuture<Void> endTransaction(TransactionEnd end) {
+        return replica.component(ReplicaTransactions.class).end(end);
+    }
 
     /** Batches appends and component commands into Raft entries. */
     EntryBatcher entries() {

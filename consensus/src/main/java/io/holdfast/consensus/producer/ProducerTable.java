@@ -175,7 +175,12 @@ public final class ProducerTable implements ReplicatedTable {
 
     @Override
     public @Nullable MessageLite apply(ByteString command, AppliedEntry entry) throws IOException {
-        evict(EvictProducersCommand.parseFrom(command));
+        EvictProducersCommand idle = EvictProducersCommand.parseFrom(command);
+        // Without its row, a batch that an open transaction repeats would be stored twice.
+        List<Long> ids = idle.getProducerIdsList().stream()
+                .filter(id -> !entry.transactions().hasOpen(id))
+                .toList();
+        evict(idle.toBuilder().clearProducerIds().addAllProducerIds(ids).build());
         return null;
     }
 

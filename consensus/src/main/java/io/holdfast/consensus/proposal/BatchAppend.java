@@ -7,9 +7,11 @@ import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.MessageIds;
 import io.holdfast.internal.v1.RedrivenLetter;
 import io.holdfast.internal.v1.ScheduledBatch;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,110 +35,129 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         }
     }
 
-    /**
-     * Options and conditions for storing a batch.
-     *
-     * @param expectedOffset appends only if the log ends at this offset; null for any offset
-     * @param dueMs puts the batch, which then has one record, into the schedule until this time; null to append it to the log
-     * @param from removes the record from this place in the schedule, and fails if it is no longer there; null for new records
-     * @param ids message ids, one for each record; null to store duplicates
-     * @param keysVersion version of the topic's keys that was used to choose the partition; null if no key was used
-     * @param isPaid whether the batch was already charged to the partition's byte rate
-     * @param redriven the dead letter that the batch copies. Only its group gets the copy, and the append fails if the dead letter was
-     *     already redriven. Null for other batches
-     * @param user stands for the sender, who alone can continue its producer. 0 if it is not known, or if others may continue the producer
-     * @param isAdmitted whether a gateway has limited the bytes that its clients have in flight. Such a batch is not refused because of
-     *     them: it would then come after the next one of its producer
-     * @param hasSmallWindow whether the producer has only a few requests in flight, so that its batches gain from a {@link WindowRefill}
-     */
-    public record Terms(
-            @Nullable Long expectedOffset,
-            @Nullable Long dueMs,
-            @Nullable SchedulePosition from,
-            @Nullable Ids ids,
-            @Nullable Long keysVersion,
-            boolean isPaid,
-            @Nullable Redriven redriven,
-            long user,
-            boolean isAdmitted,
-            boolean hasSmallWindow) {
+    /** Options and conditions for storing a batch. Immutable: each change returns a copy. */
+    public static final class Terms {
         /** Appends to the end of the log, without conditions. */
-        public static final Terms NONE = new Terms(null, null, null, null, null, false, null, 0, false, false);
+        public static final Terms NONE = new Terms();
 
-        /** Moves a record from the schedule to the log. It was charged to the byte rate when it was scheduled. */
+        private @Nullable Long expectedOffset;
+        private @Nullable Long dueMs;
+        private @Nullable Ids ids;
+        private @Nullable Long keysVersion;
+        private @Nullable Redriven redriven;
+        private @Nullable TransactionStamp transaction;
+        private long user;
+        private boolean isAdmitted;
+        private boolean hasSmallWindow;
+        private @Nullable SchedulePosition from;
+        private boolean isPaid;
+
+        private Terms() {}
+
+        private Terms with(Consumer<Terms> change) {
+            Terms copy = new Terms();
+            copy.expectedOffset = expectedOffset;
+            copy.dueMs = dueMs;
+            copy.ids = ids;
+            copy.keysVersion = keysVersion;
+            copy.redriven = redriven;
+            copy.transaction = transaction;
+            copy.user = user;
+            copy.isAdmitted = isAdmitted;
+            copy.hasSmallWindow = hasSmallWindow;
+            copy.from = from;
+            copy.isPaid = isPaid;
+            change.accept(copy);
+            return copy;
+        }
+
+        /**
+         * Moves a record from this place in the schedule to the log, and fails if it is no longer there. It was charged to the byte rate
+         * when it was scheduled.
+         */
         public static Terms from(SchedulePosition position) {
-            return new Terms(null, null, position, null, null, true, null, 0, false, false);
+            return NONE.asPaid().with(copy -> copy.from = position);
         }
 
-        public Terms withExpectedOffset(@Nullable Long offset) {
-            return new Terms(offset, dueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, hasSmallWindow);
-        }
-
-        public Terms withDueMs(@Nullable Long newDueMs) {
-            return new Terms(
-                    expectedOffset,
-                    newDueMs,
-                    from,
-                    ids,
-                    keysVersion,
-                    isPaid,
-                    redriven,
-                    user,
-                    isAdmitted,
-                    hasSmallWindow);
-        }
-
-        public Terms withIds(@Nullable Ids newIds) {
-            return new Terms(
-                    expectedOffset,
-                    dueMs,
-                    from,
-                    newIds,
-                    keysVersion,
-                    isPaid,
-                    redriven,
-                    user,
-                    isAdmitted,
-                    hasSmallWindow);
-        }
-
-        public Terms withKeysVersion(@Nullable Long version) {
-            return new Terms(
-                    expectedOffset, dueMs, from, ids, version, isPaid, redriven, user, isAdmitted, hasSmallWindow);
-        }
-
+        /** The batch was already charged to the partition's byte rate. */
         public Terms asPaid() {
-            return new Terms(
-                    expectedOffset, dueMs, from, ids, keysVersion, true, redriven, user, isAdmitted, hasSmallWindow);
+            return with(copy -> copy.isPaid = true);
         }
 
+        /** Appends only if the log ends at this offset; null for any offset. */
+        public Terms withExpectedOffset(@Nullable Long offset) {
+            return with(copy -> copy.expectedOffset = offset);
+        }
+
+        /** Puts the batch, which then has one record, into the schedule until this time; null to append it to the log. */
+        public Terms withDueMs(@Nullable Long timeMs) {
+            return with(copy -> copy.dueMs = timeMs);
+        }
+
+        /** Message ids, one for each record; null to store duplicates. */
+        public Terms withIds(@Nullable Ids messageIds) {
+            return with(copy -> copy.ids = messageIds);
+        }
+
+        /** The version of the topic's keys that was used to choose the partition; null if no key was used. */
+        public Terms withKeysVersion(@Nullable Long version) {
+            return with(copy -> copy.keysVersion = version);
+        }
+
+        /** The dead letter that the batch copies. Only its group gets the copy, and the append fails if it was already redriven. */
+        public Terms withRedriven(@Nullable Redriven letter) {
+            return with(copy -> copy.redriven = letter);
+        }
+
+        /** Makes the records part of this transaction. The append fails if it has ended. Null for other records. */
+        public Terms withTransaction(@Nullable TransactionStamp stamp) {
+            return with(copy -> copy.transaction = stamp);
+        }
+
+        /** Stands for the sender, who alone can continue its producer. 0 if it is not known, or if others may continue the producer. */
         public Terms withUser(long sender) {
-            return new Terms(
-                    expectedOffset,
-                    dueMs,
-                    from,
-                    ids,
-                    keysVersion,
-                    isPaid,
-                    redriven,
-                    sender,
-                    isAdmitted,
-                    hasSmallWindow);
+            return with(copy -> copy.user = sender);
         }
 
+        /**
+         * Whether a gateway has limited the bytes that its clients have in flight. Such a batch is not refused because of them: it
+         * would then come after the next one of its producer.
+         */
         public Terms withAdmitted(boolean admitted) {
-            return new Terms(
-                    expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, admitted, hasSmallWindow);
+            return with(copy -> copy.isAdmitted = admitted);
         }
 
+        /** Whether the producer has only a few requests in flight, so that its batches gain from a {@link WindowRefill}. */
         public Terms withSmallWindow(boolean isSmall) {
-            return new Terms(
-                    expectedOffset, dueMs, from, ids, keysVersion, isPaid, redriven, user, isAdmitted, isSmall);
+            return with(copy -> copy.hasSmallWindow = isSmall);
         }
 
-        public Terms withRedriven(Redriven letter) {
-            return new Terms(
-                    expectedOffset, dueMs, from, ids, keysVersion, isPaid, letter, user, isAdmitted, hasSmallWindow);
+        public @Nullable Long expectedOffset() {
+            return expectedOffset;
+        }
+
+        public @Nullable Long dueMs() {
+            return dueMs;
+        }
+
+        public @Nullable Long keysVersion() {
+            return keysVersion;
+        }
+
+        public @Nullable TransactionStamp transaction() {
+            return transaction;
+        }
+
+        public boolean isAdmitted() {
+            return isAdmitted;
+        }
+
+        public boolean hasSmallWindow() {
+            return hasSmallWindow;
+        }
+
+        public boolean isPaid() {
+            return isPaid;
         }
     }
 
@@ -176,7 +197,10 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
     /** Approximate bytes that the batch needs in an entry in addition to its own. */
     int headerBytes() {
         Ids ids = terms.ids;
-        return HEADER_BYTES + (ids == null ? 0 : ids.ids.size() * MessageId.BYTES);
+        TransactionStamp stamp = terms.transaction;
+        return HEADER_BYTES
+                + (ids == null ? 0 : ids.ids.size() * MessageId.BYTES)
+                + (stamp == null ? 0 : stamp.getSerializedSize());
     }
 
     BatchHeader header() {
@@ -214,6 +238,9 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         }
         if (terms.ids != null) {
             header.setMessageIds(terms.ids.toHeader());
+        }
+        if (terms.transaction != null) {
+            header.setTransaction(terms.transaction);
         }
         return header.build();
     }

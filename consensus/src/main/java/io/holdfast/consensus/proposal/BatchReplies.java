@@ -64,6 +64,10 @@ public final class BatchReplies {
                 Refusal.of(
                         ErrorReason.ERROR_REASON_PERMISSION_DENIED,
                         "open a new producer: another user has sent batches with the id of this one");
+            case BATCH_RESULT_TRANSACTION_NOT_OPEN ->
+                Refusal.of(
+                        ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
+                        "send the records in a new transaction: this one has ended");
             case BATCH_RESULT_HAS_DUPLICATES ->
                 Refusal.later(
                         ErrorReason.ERROR_REASON_UNAVAILABLE,

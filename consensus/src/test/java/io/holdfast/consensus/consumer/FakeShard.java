@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.FakeEntries;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.v1.WriteOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +35,8 @@ final class FakeShard implements GroupShard {
 
     ByteString apply(ByteString command) {
         try {
-            return table.apply(command, new AppliedEntry(1, 1, 0, 0, 0)).toByteString();
+            return table.apply(command, new AppliedEntry(1, 1, 0, 0, 0, new OpenTransactions()))
+                    .toByteString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,6 +9,7 @@ import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.FakeEntries;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueReply;
 import io.holdfast.internal.v1.QueueResult;
@@ -119,7 +120,7 @@ final class FakePartition implements QueuePartition {
     }
 
     AppliedEntry nextEntry() {
-        return new AppliedEntry(++appliedIndex, term, wallMs, 0, keys.size());
+        return new AppliedEntry(++appliedIndex, term, wallMs, 0, keys.size(), new OpenTransactions());
     }
 
     /** What was proposed first is lost. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.partition.TableReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;
 import io.holdfast.internal.v1.QueueClose;
@@ -29,7 +30,7 @@ class QueueRowsTest {
     Path folder;
 
     private static AppliedEntry entry(long endOfLog) {
-        return new AppliedEntry(1, 1, 1, 0, endOfLog);
+        return new AppliedEntry(1, 1, 1, 0, endOfLog, new OpenTransactions());
     }
 
     private static QueueOperation.Builder operation() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.holdfast.consensus.component.AppliedEntry;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.LeasedRange;
@@ -78,7 +79,9 @@ class QueueStateSimulationTest {
                 return List.of();
             }
             return to.apply(
-                    applied.command, new AppliedEntry(applied.nowMs, 1, applied.nowMs, applied.start, applied.end));
+                    applied.command,
+                    new AppliedEntry(
+                            applied.nowMs, 1, applied.nowMs, applied.start, applied.end, new OpenTransactions()));
         }
 
         void store() {
