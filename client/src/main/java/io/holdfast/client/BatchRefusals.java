@@ -58,7 +58,9 @@ record BatchRefusals(
                 // It goes to the topic that has the name now, when the routes name that topic; see BatchSender.
             }
             case PRODUCER_FENCED -> {
-                identity.end(error);
+                if (identity.transaction() == null) { // otherwise the coordinator says whether the producer can go on
+                    identity.end(error);
+                }
                 return error;
             }
             default -> {
@@ -88,21 +90,24 @@ record BatchRefusals(
     /**
      * Moves the batches of a buffer to the partitions that have their keys now. If batches have sequences, none of those in flight can be
      * stored. Otherwise each of them may be, so their answers are awaited. The records that stay get a new order, because a request of the
-     * old one may still be on its way. A named producer has only one order.
+     * old one may still be on its way. A named producer and a transaction have only one order.
      */
     private void placeAnew(PartitionBuffer buffer) {
         if (settings.idempotent()) {
             abandonAll(buffer);
         }
         List<PendingBatch> batches = accumulator.takeIdle(buffer);
-        if (settings.idempotent() && settings.name() == null) {
+        if (settings.idempotent() && identity.mayRenumber()) {
             buffer.renumber(identity.id());
         }
         accumulator.placeAnew(buffer, batches).forEach(pump);
     }
 
     private @Nullable HoldfastException restartOrder(PartitionBuffer buffer, HoldfastException error) {
-        if (settings.name() != null) {
+        if (identity.transaction() != null) {
+            return error;
+        }
+        if (!identity.mayRenumber()) {
             HoldfastException end = HoldfastException.notApplied(
                     error.reason(),
                     "open the producer again: an earlier record has failed, so the order of the later ones is lost");

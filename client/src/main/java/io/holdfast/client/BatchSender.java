@@ -216,6 +216,10 @@ final class BatchSender {
             tokens.put(buffer.key(), result.getStored().getHeader().getSessionToken());
             accumulator.remove(batch);
             batch.stored();
+            TransactionSends transaction = identity.transaction();
+            if (transaction != null) {
+                transaction.stored(batch.recordCount());
+            }
             reports.add(() -> batch.results().succeed(result.getStored()));
             return;
         }
@@ -225,10 +229,18 @@ final class BatchSender {
         }
         HoldfastException failure = refusals.evaluate(buffer, batch, stream, error);
         if (failure != null) {
-            HoldfastException end = batch.end(failure);
             accumulator.remove(batch);
-            reports.add(() -> batch.results().fail(end));
+            reports.add(failure(batch, batch.end(failure)));
         }
+    }
+
+    /** Fails the transaction of a batch, if it has one. Returns what to tell the senders of its records. */
+    Runnable failure(PendingBatch batch, HoldfastException why) {
+        TransactionSends transaction = identity.transaction();
+        if (transaction != null) {
+            transaction.fail(why);
+        }
+        return () -> batch.results().fail(why);
     }
 
     void tell(Runnable callers) {
@@ -252,7 +264,7 @@ final class BatchSender {
                 movable.add(batch);
             } else {
                 accumulator.giveUp(batch);
-                tell(() -> batch.results().fail(batch.end(deleted)));
+                tell(failure(batch, batch.end(deleted)));
             }
         }
         accumulator.placeAnew(buffer, movable).forEach(this::pump);

@@ -128,7 +128,7 @@ final class BatchWatch {
                             batch.outcome(),
                             "allow more time or look at the cluster: not acknowledged within "
                                     + settings.deliveryTimeout());
-            sender.tell(() -> batch.results().fail(why));
+            sender.tell(sender.failure(batch, why));
         }
     }
 

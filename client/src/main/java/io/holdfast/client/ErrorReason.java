@@ -11,7 +11,7 @@ public enum ErrorReason {
     PARTITION_NOT_FOUND,
     /** The offset is before the start of the log, or after its end. */
     OFFSET_OUT_OF_RANGE,
-    /** Another producer has opened the same producer name. */
+    /** Another producer has opened the same producer name or transactional id. */
     PRODUCER_FENCED,
     /** An earlier batch of this producer is missing in the partition. */
     SEQUENCE_GAP,

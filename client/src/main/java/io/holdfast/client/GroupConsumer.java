@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * call poll at least once in the group's rebalance timeout. A consumer that is not polled for the poll timeout of its settings leaves
  * the group; the next poll joins again.
  *
+ * <p>To commit offsets together with the results of their records, use {@link Transaction#commitOffsets}.
+ *
  * <p>Not thread-safe, except for {@link #wakeup}.
  */
 public final class GroupConsumer implements AutoCloseable {
@@ -40,6 +42,7 @@ public final class GroupConsumer implements AutoCloseable {
     private final OffsetLookup lookup;
     private final GroupReading.Arrivals arrivals = new GroupReading.Arrivals();
     private final PartitionAssignment assignment;
+    private final TransactionInputs inputs;
     private final ScheduledFuture<?> aliveCheck;
     private final AtomicBoolean woken = new AtomicBoolean();
     private @Nullable Chunk toRelease;
@@ -66,6 +69,7 @@ public final class GroupConsumer implements AutoCloseable {
                 new GroupReading.Opener(settings, connections, routes, timer, arrivals),
                 listener,
                 autoCommit::commit);
+        inputs = new TransactionInputs(settings, assignment, offsets);
         membership.start(assignment::ownerships);
         aliveCheck = timer.scheduleWithFixedDelay(
                 () -> assignment.readings().forEach(reading -> reading.stream().checkAlive()),
@@ -92,6 +96,7 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     private List<ReceivedRecord> next(long deadline) {
+        inputs.polling();
         assignment.readings().forEach(GroupReading::allProcessed);
         autoCommit.commitIfDue(assignment.readings());
         while (true) {
@@ -100,6 +105,7 @@ public final class GroupConsumer implements AutoCloseable {
                 toRelease = null;
             }
             assignment.align();
+            inputs.rewindIfAborted();
             if (woken.getAndSet(false)) {
                 return List.of();
             }
@@ -159,10 +165,10 @@ public final class GroupConsumer implements AutoCloseable {
                 ? failure.details().get("log_start_offset")
                 : null;
         if (start == null || Long.parseLong(start) <= from.position()) {
-            assignment.restart(from, from.position(), from.committed()); // the next poll tries again
+            assignment.reopen(from, from.position(), from.committed()); // the next poll tries again
             throw failure == null ? HoldfastException.notApplied(ErrorReason.INTERNAL, "a partition ended") : failure;
         }
-        assignment.restart(from, Long.parseLong(start), null);
+        assignment.reopen(from, Long.parseLong(start), null);
     }
 
     /** Makes the waiting poll, or else the next one, return without records within 50 ms. Thread-safe. */
@@ -276,6 +282,10 @@ public final class GroupConsumer implements AutoCloseable {
         if (refused != null) {
             throw refused;
         }
+    }
+
+    TransactionInputs inputs() {
+        return inputs;
     }
 
     /**

@@ -56,7 +56,7 @@ final class GroupOffsets {
         readings.forEach(reading -> commits.add(commit(reading.ownership(), offset.applyAsLong(reading))));
         HoldfastException refused = null;
         AtomicInteger attempts = new AtomicInteger();
-        List<ItemError> results = send(commits, attempts);
+        List<ItemError> results = send(request(commits).build(), attempts);
         for (int i = 0; i < results.size(); i++) {
             if (GrpcErrors.isSuccess(results.get(i))) {
                 readings.get(i).committed(commits.get(i).getOffset());
@@ -68,9 +68,30 @@ final class GroupOffsets {
         return refused;
     }
 
+    /**
+     * Sends the positions that are not committed yet as part of a transaction.
+     *
+     * @throws HoldfastException if one is refused
+     */
+    void stage(Collection<GroupReading> readings, TransactionSends transaction) {
+        List<OffsetCommit> commits = readings.stream()
+                .filter(reading -> !reading.isCommitted(reading.position()))
+                .map(reading -> commit(reading.ownership(), reading.position()))
+                .toList();
+        if (commits.isEmpty()) {
+            return;
+        }
+        for (ItemError result :
+                send(request(commits).setTransaction(transaction.use()).build(), new AtomicInteger())) {
+            if (!GrpcErrors.isSuccess(result)) {
+                throw GrpcErrors.of(result);
+            }
+        }
+    }
+
     /** Commits the first offset of a partition. If this is refused, the next heartbeat reports the reason. */
     void begin(Ownership ownership, long offset) {
-        send(List.of(commit(ownership, offset)), new AtomicInteger());
+        send(request(List.of(commit(ownership, offset))).build(), new AtomicInteger());
     }
 
     private static OffsetCommit commit(Ownership ownership, long offset) {
@@ -80,13 +101,15 @@ final class GroupOffsets {
                 .build();
     }
 
-    /** @param attempts counts how often the request is sent */
-    private List<ItemError> send(List<OffsetCommit> commits, AtomicInteger attempts) {
-        CommitOffsetsRequest request = CommitOffsetsRequest.newBuilder()
+    private CommitOffsetsRequest.Builder request(List<OffsetCommit> commits) {
+        return CommitOffsetsRequest.newBuilder()
                 .setGroup(group)
                 .setMemberId(membership.memberId())
-                .addAllOffsets(commits)
-                .build();
+                .addAllOffsets(commits);
+    }
+
+    /** @param attempts counts how often the request is sent */
+    private List<ItemError> send(CommitOffsetsRequest request, AtomicInteger attempts) {
         return calls
                 .repeat(ConsumerGroupServiceGrpc::newBlockingStub, service -> {
                     attempts.incrementAndGet();

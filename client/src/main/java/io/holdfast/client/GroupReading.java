@@ -28,6 +28,8 @@ final class GroupReading {
     private long processed;
 
     private @Nullable Long committed;
+    /** Offset of the first record that a poll has returned and no commit covers; null if there is none. */
+    private @Nullable Long firstUncommitted;
 
     /** Records that arrived from all partitions, and failures of partitions. */
     static final class Arrivals {
@@ -176,6 +178,27 @@ final class GroupReading {
         if (position != EARLIEST || passes) {
             position = chunk.nextOffset();
         }
+        if (firstUncommitted == null && !chunk.records().isEmpty()) {
+            firstUncommitted = chunk.records().get(0).offset();
+        }
+    }
+
+    boolean hasUncommitted() {
+        return firstUncommitted != null;
+    }
+
+    /** This reading replaces one whose stream has failed. */
+    void continues(GroupReading before) {
+        firstUncommitted = before.firstUncommitted;
+    }
+
+    /** Sets the position back to the first uncommitted record. The stream does not follow, so the reading must be replaced. */
+    void rewind() {
+        if (firstUncommitted != null) {
+            position = firstUncommitted;
+            processed = position;
+            firstUncommitted = null;
+        }
     }
 
     /** Null if no committed offset is known. */
@@ -186,6 +209,21 @@ final class GroupReading {
 
     void committed(long offset) {
         committed = offset;
+        passed(offset);
+    }
+
+    /** A transaction has committed this position. After a seek, it can be before the committed offset. */
+    void committedByTransaction(long offset) {
+        if (!isCommitted(offset)) {
+            committed = offset;
+        }
+        passed(offset);
+    }
+
+    private void passed(long offset) {
+        if (firstUncommitted != null) {
+            firstUncommitted = offset >= position ? null : Long.valueOf(Math.max(firstUncommitted, offset));
+        }
     }
 
     boolean isCommitted(long offset) {

@@ -1,8 +1,11 @@
 package io.holdfast.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to a cluster. Create one per process and share it: its producers and readers share its connections and
@@ -94,6 +97,11 @@ public final class HoldfastClient implements AutoCloseable {
         return new ScheduleAdmin(calls);
     }
 
+    /** Lists, describes and aborts transactions. */
+    public TransactionAdmin transactions() {
+        return new TransactionAdmin(calls);
+    }
+
     /** Copies stored records out of a cluster, and restores them. */
     public BackupAdmin backups() {
         return new BackupAdmin(calls);
@@ -104,7 +112,37 @@ public final class HoldfastClient implements AutoCloseable {
     }
 
     public Producer newProducer(ProducerSettings settings) {
-        Producer producer = new Producer(settings, connections, routes, timer, callbacks, calls, check);
+        return producer(settings, null);
+    }
+
+    /** The same as {@link #newTransactionalProducer(TransactionSettings, ProducerSettings)} with the default settings. */
+    public Producer newTransactionalProducer(String transactionalId) {
+        return newTransactionalProducer(TransactionSettings.of(transactionalId), ProducerSettings.DEFAULT);
+    }
+
+    /**
+     * Creates a producer that sends in transactions. It takes the transactional id over before this method returns: an earlier producer
+     * with the id is fenced, and its open transaction is aborted.
+     *
+     * @param settings must be idempotent, and have no name
+     * @throws HoldfastException if the id cannot be opened
+     */
+    public Producer newTransactionalProducer(TransactionSettings transactions, ProducerSettings settings) {
+        if (!settings.idempotent() || settings.name() != null) {
+            throw new IllegalArgumentException("a transactional producer must be idempotent, and have no name");
+        }
+        Producer producer = producer(settings, transactions);
+        try {
+            producer.transactions().open();
+        } catch (HoldfastException e) {
+            producer.close();
+            throw e;
+        }
+        return producer;
+    }
+
+    private Producer producer(ProducerSettings settings, @Nullable TransactionSettings transactions) {
+        Producer producer = new Producer(settings, transactions, connections, routes, timer, callbacks, calls, check);
         producers.add(producer::isClosed, () -> producer.close(min(settings.deliveryTimeout(), CLOSE_PATIENCE)));
         return producer;
     }
@@ -134,8 +172,38 @@ public final class HoldfastClient implements AutoCloseable {
 
     /** Creates a member of a queue group that runs a handler for each record, on this many threads. */
     public QueueWorker newQueueWorker(QueueSettings settings, int threads, QueueWorker.Handler handler) {
+        return worker(settings, threads, QueueWorker.accepting(handler));
+    }
+
+    /**
+     * Creates a worker that stores the results of each record exactly once. One transaction has the records that the handler sends, and
+     * accepts the record. Each thread has a producer whose transactional id is that of the settings, followed by {@code -0}, {@code -1} and
+     * so on. A later worker with the same id stops this one: see {@link QueueWorker#failure}.
+     *
+     * @throws HoldfastException if the ids cannot be opened
+     */
+    public QueueWorker newTransactionalWorker(
+            QueueSettings settings,
+            TransactionSettings transactions,
+            int threads,
+            QueueWorker.TransactionalHandler handler) {
+        List<Producer> own = new ArrayList<>();
+        try {
+            for (int i = 0; i < threads; i++) {
+                own.add(newTransactionalProducer(
+                        new TransactionSettings(transactions.id() + "-" + i, transactions.timeout()),
+                        ProducerSettings.DEFAULT));
+            }
+        } catch (HoldfastException e) {
+            own.forEach(Producer::close);
+            throw e;
+        }
+        return worker(settings, threads, new TransactionalProcessing(own, handler));
+    }
+
+    private QueueWorker worker(QueueSettings settings, int threads, QueueWorker.Processing processing) {
         QueueConsumer consumer = new QueueConsumer(settings, connections, routes, timer, callbacks);
-        QueueWorker worker = new QueueWorker(consumer, threads, handler, timer, callbacks);
+        QueueWorker worker = new QueueWorker(consumer, threads, processing, timer, callbacks);
         consumers.add(worker::isClosed, worker::close);
         return worker;
     }

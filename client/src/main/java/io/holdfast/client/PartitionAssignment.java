@@ -33,6 +33,9 @@ final class PartitionAssignment {
 
     private final Set<TopicPartition> paused = new HashSet<>();
 
+    /** Whether a partition with uncommitted records was released since the last {@link #rewind}. Guarded by this object. */
+    private boolean lostRecords;
+
     PartitionAssignment(
             GroupMembership membership,
             GroupOffsets offsets,
@@ -121,6 +124,7 @@ final class PartitionAssignment {
     private void letGo(Collection<GroupReading> all) {
         synchronized (this) {
             all.forEach(one -> reading.remove(one.partition()));
+            lostRecords |= all.stream().anyMatch(GroupReading::hasUncommitted);
         }
         all.forEach(one -> {
             one.stream().close();
@@ -195,6 +199,35 @@ final class PartitionAssignment {
         begin(new GroupReading(from.partition(), from.epoch(), offset, committed, opener));
     }
 
+    /** Reads a partition from this offset on after its stream has failed. */
+    void reopen(GroupReading from, long offset, @Nullable Long committed) {
+        GroupReading next = new GroupReading(from.partition(), from.epoch(), offset, committed, opener);
+        next.continues(from);
+        begin(next);
+    }
+
+    /** Reads all uncommitted records again. */
+    void rewind() {
+        List<GroupReading> ahead =
+                readings().stream().filter(GroupReading::hasUncommitted).toList();
+        ahead.forEach(GroupReading::rewind);
+        synchronized (this) {
+            lostRecords = false;
+        }
+        List<GroupReading> gone = new ArrayList<>();
+        for (GroupReading one : ahead) {
+            if (!begin(new GroupReading(one.partition(), one.epoch(), one.position(), one.committed(), opener))) {
+                gone.add(one); // the next heartbeat may confirm the partition, and its stream is ahead
+            }
+        }
+        giveUp(gone);
+    }
+
+    /** Whether polls have returned records that this member can no longer commit. */
+    synchronized boolean hasLostRecords() {
+        return lostRecords;
+    }
+
     // ---- pauses
 
     void pause(GroupReading one) {
@@ -217,6 +250,7 @@ final class PartitionAssignment {
         synchronized (this) {
             all = new ArrayList<>(reading.values());
             reading.clear();
+            lostRecords |= all.stream().anyMatch(GroupReading::hasUncommitted);
         }
         all.forEach(one -> one.stream().close());
     }

@@ -261,13 +261,18 @@ final class PartitionBuffer {
      * sequences forever. It refuses late batches of the old epoch.
      */
     void renumber(long producerId) {
-        epoch++;
-        nextSequence = 0;
-        known = false;
+        startOrder(epoch + 1);
         for (PendingBatch batch : queue) {
             batch.assign(producerId, epoch, nextSequence);
             nextSequence += batch.recordCount();
         }
+    }
+
+    /** The next batch that is sealed is the first of this epoch. */
+    void startOrder(int newEpoch) {
+        epoch = newEpoch;
+        nextSequence = 0;
+        known = false;
     }
 
     List<PendingBatch> takeAll() {

@@ -229,7 +229,13 @@ final class PendingBatch {
                 .setPartition(buffer.key().toApi())
                 .setBatch(UnsafeByteOperations.unsafeWrap(frozen()))
                 .setScheduled(scheduled);
-        if (!byKey.isEmpty() && buffer.isByRange()) {
+        TransactionSends transaction = producer.transaction();
+        if (transaction != null) {
+            request.setTransaction(transaction.ref());
+        }
+        // After a split, a transaction uses the refused sequences again. So the partition must also refuse late batches
+        // without keys.
+        if ((!byKey.isEmpty() || transaction != null) && buffer.isByRange()) {
             request.setKeysVersion(keysVersion);
         }
         if (firstSequence >= 0) {

@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.v1.TransactionRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,17 +17,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records of a partition stay in order. With the default settings, retries never store a record twice, because the partition remembers
  * the sequence of each batch. A failure is a {@link HoldfastException} whose outcome says whether the record may have been stored.
+ *
+ * <p>A producer from {@link HoldfastClient#newTransactionalProducer} sends only in transactions: see {@link #beginTransaction}.
  */
 public final class Producer implements AutoCloseable {
     private static final Duration TOPIC_PATIENCE_MAX = Duration.ofSeconds(10);
     /** How long to wait for callbacks after all records are stored or have failed. */
     private static final Duration CALLBACK_PATIENCE = Duration.ofSeconds(5);
+    /** How long close tries to end the last transaction. */
+    private static final Duration ABORT_PATIENCE = Duration.ofSeconds(5);
 
     private final ProducerSettings settings;
     private final RoutingCache routes;
     private final TopicCheck check;
     private final Callbacks callbacks;
     private final Closing closing;
+    private final ScheduledExecutorService timer;
+    private final TransactionAccepts accepts;
+    /** Null if the producer is not transactional. */
+    private final @Nullable ProducerTransactions transactions;
 
     /** Guards the fields below. Callbacks never run with this lock held. */
     private final Object lock = new Object();
@@ -40,6 +49,7 @@ public final class Producer implements AutoCloseable {
 
     Producer(
             ProducerSettings settings,
+            @Nullable TransactionSettings transactional,
             Connections connections,
             RoutingCache routes,
             ScheduledExecutorService timer,
@@ -51,6 +61,8 @@ public final class Producer implements AutoCloseable {
         closing = new Closing(callbacks);
         this.routes = routes;
         this.check = check;
+        this.timer = timer;
+        accepts = new TransactionAccepts(calls);
         identity = new ProducerIdentity(settings, calls, lock);
         memory = new SendMemory(settings.memoryBytesMax(), lock);
         KeyPlacement placement = new KeyPlacement(routes);
@@ -58,6 +70,9 @@ public final class Producer implements AutoCloseable {
         sender = new BatchSender(
                 settings, identity, accumulator, placement, connections, routes, timer, callbacks, lock);
         watch = new BatchWatch(settings, accumulator, sender, routes, timer, lock);
+        transactions = transactional == null
+                ? null
+                : new ProducerTransactions(this, new TransactionalId(transactional, calls));
     }
 
     /**
@@ -71,6 +86,12 @@ public final class Producer implements AutoCloseable {
     public CompletableFuture<RecordPosition> send(ProducerRecord record) {
         SendFuture future = new SendFuture();
         send(record, future);
+        return future;
+    }
+
+    CompletableFuture<RecordPosition> send(ProducerRecord record, TransactionSends transaction) {
+        SendFuture future = new SendFuture();
+        sendIn(transaction, record, future);
         return future;
     }
 
@@ -92,6 +113,27 @@ public final class Producer implements AutoCloseable {
      *     record is larger than the nodes accept, the callback gets the failure before this method returns
      */
     public void send(ProducerRecord record, SendCallback callback) {
+        if (transactions == null) {
+            queue(record, callback, null);
+            return;
+        }
+        TransactionSends transaction = identity.transaction();
+        if (transaction == null) {
+            throw TransactionSends.notOpen();
+        }
+        sendIn(transaction, record, callback);
+    }
+
+    private void sendIn(TransactionSends transaction, ProducerRecord record, SendCallback callback) {
+        try {
+            queue(record, callback, transaction);
+        } catch (HoldfastException e) {
+            transaction.fail(e);
+            throw e;
+        }
+    }
+
+    private void queue(ProducerRecord record, SendCallback callback, @Nullable TransactionSends transaction) {
         LogRecord log = record.toLog();
         int bytes = RecordBatchBuilder.sizeInBytesMax(log);
         int partitions = partitions(record.topic());
@@ -109,17 +151,70 @@ public final class Producer implements AutoCloseable {
         try {
             limits.check(log);
         } catch (HoldfastException tooLarge) {
+            if (transaction != null) {
+                transaction.fail(tooLarge);
+            }
             callback.onCompletion(null, tooLarge);
             return;
         }
         identity.open();
         synchronized (lock) {
             memory.awaitRoomFor(bytes, settings.deliveryTimeout());
-            if (closed) {
-                throw HoldfastException.notApplied(ErrorReason.INVALID_REQUEST, "the producer is closed");
-            }
+            checkNotClosed();
             identity.checkUsable();
+            if (transaction != null) {
+                transaction.add();
+            }
             sender.pump(accumulator.add(record, log, bytes, callback));
+        }
+    }
+
+    private void checkNotClosed() {
+        if (closed) {
+            throw HoldfastException.notApplied(ErrorReason.INVALID_REQUEST, "the producer is closed");
+        }
+    }
+
+    /**
+     * Begins a transaction. All records that are sent until it ends are part of it. Its timeout starts with its first request. This method
+     * makes a call only if the transaction before has failed.
+     *
+     * @throws HoldfastException PRODUCER_FENCED if another producer has the transactional id now; close this one. Other reasons mean that
+     *     the transaction before could not be ended; try again later
+     * @throws IllegalStateException if the producer is not transactional, or has an open transaction
+     */
+    public Transaction beginTransaction() {
+        return transactions().begin();
+    }
+
+    ProducerTransactions transactions() {
+        if (transactions == null) {
+            throw new IllegalStateException(
+                    "create the producer with newTransactionalProducer: it has no transactional id");
+        }
+        return transactions;
+    }
+
+    /** Starts the sequences of a transaction. No record of an earlier one is left. */
+    TransactionSends enter(TransactionRef ref) {
+        synchronized (lock) {
+            checkNotClosed();
+            TransactionSends transaction = new TransactionSends(ref, accumulator, sender, lock);
+            identity.enter(transaction);
+            accumulator.buffers().forEach(buffer -> buffer.startOrder(ref.getEpoch()));
+            return transaction;
+        }
+    }
+
+    TransactionAccepts accepts() {
+        return accepts;
+    }
+
+    /** Waits until the records of a transaction are stored. Also waits for their callbacks, unless the caller may be one of them. */
+    void flush(TransactionSends transaction) {
+        transaction.flush(settings.deliveryTimeout().plus(CALLBACK_PATIENCE));
+        if (!callbacks.isUserCode()) {
+            await(accumulator.unsettled(), CALLBACK_PATIENCE);
         }
     }
 
@@ -192,7 +287,8 @@ public final class Producer implements AutoCloseable {
 
     /**
      * Refuses new records, sends all queued ones and waits for their acknowledgements. Records that are not acknowledged in time fail, with
-     * an outcome that says whether they may have been stored. If a callback calls this method, it returns at once.
+     * an outcome that says whether they may have been stored. If a callback calls this method, it returns at once. An open transaction is
+     * aborted.
      */
     public void close(Duration timeout) {
         closing.close(() -> end(timeout));
@@ -213,11 +309,14 @@ public final class Producer implements AutoCloseable {
                 for (PendingBatch batch : accumulator.takeAll()) {
                     HoldfastException end =
                             new HoldfastException(ErrorReason.UNAVAILABLE, batch.outcome(), "the producer was closed");
-                    sender.tell(() -> batch.results().fail(end));
+                    sender.tell(sender.failure(batch, end));
                 }
                 sender.close();
             }
             watch.close();
+        }
+        if (transactions != null) {
+            UnaryCalls.within(min(timeout, ABORT_PATIENCE), timer, transactions::close);
         }
         await(unsettled, CALLBACK_PATIENCE);
     }
@@ -226,7 +325,10 @@ public final class Producer implements AutoCloseable {
         return closing.isDone();
     }
 
-    /** Covers all records that were acknowledged so far. A read with this token returns them, on any replica. */
+    /**
+     * Covers all records that were acknowledged so far. A read with this token returns them, on any replica. It does not cover the commit
+     * of a transaction.
+     */
     public SessionToken sessionToken() {
         synchronized (lock) {
             return SessionToken.of(sender.sessionToken().toByteArray());

@@ -19,6 +19,9 @@ final class ProducerIdentity {
     /** Whether nothing needs to be requested. Read without the lock. */
     private volatile boolean known;
 
+    /** The current or last transaction; null if the producer is not transactional, or has begun none. Read without the lock. */
+    private volatile @Nullable TransactionSends transaction;
+
     ProducerIdentity(ProducerSettings settings, UnaryCalls calls, Object lock) {
         this.settings = settings;
         this.calls = calls;
@@ -43,6 +46,24 @@ final class ProducerIdentity {
             }
             known = true;
         }
+    }
+
+    /** Takes the id and the epoch of a transaction. */
+    void enter(TransactionSends next) {
+        transaction = next;
+        id = next.ref().getProducerId();
+        epoch = next.ref().getEpoch();
+        known = true;
+    }
+
+    @Nullable
+    TransactionSends transaction() {
+        return transaction;
+    }
+
+    /** Whether the producer may raise its epoch by itself, to start a new order in a partition. */
+    boolean mayRenumber() {
+        return settings.name() == null && transaction == null;
     }
 
     /** 0 before it is known, and if the producer is not idempotent. */

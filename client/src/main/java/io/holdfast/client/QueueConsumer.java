@@ -258,6 +258,10 @@ public final class QueueConsumer implements AutoCloseable {
         return damage != null ? damage : routes.noneAnswers(begunNanos);
     }
 
+    QueueSettings settings() {
+        return settings;
+    }
+
     boolean isClosed() {
         return closer.isDone();
     }

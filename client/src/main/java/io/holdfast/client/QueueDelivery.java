@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A record that is leased to this consumer. Settle it once with {@link #accept}, {@link #release}, {@link #retry} or {@link #reject}.
  * Before that, {@link #extend} the lease as often as necessary. Each of these methods returns a future. It completes when a majority of
  * replicas has the change on disk. It fails with LEASE_LOST if the lease has ended, because another consumer may have the record.
- * Thread-safe.
+ * To accept it together with its results, use {@link Transaction#accept(QueueDelivery)}. Thread-safe.
  */
 public final class QueueDelivery {
     private static final long NO_LIMIT = Long.MAX_VALUE / 2;
@@ -120,6 +120,23 @@ public final class QueueDelivery {
 
     private Settlement settlement(Settlement.Outcome outcome, @Nullable Duration delay, String reason) {
         return new Settlement(leaseToken(), outcome, delay, reason);
+    }
+
+    QueueConsumer consumer() {
+        return consumer;
+    }
+
+    /** A transaction has the record now, and its end settles it. */
+    void staged() {
+        settled = true;
+        consumer.settled(this);
+    }
+
+    /** Releases the record if its transaction was aborted before it got the record. */
+    void releaseIfKept() {
+        if (!settled) {
+            release();
+        }
     }
 
     boolean isSettled() {

@@ -51,6 +51,14 @@ public final class QueueLeases {
         this.member = member;
     }
 
+    String topic() {
+        return topic;
+    }
+
+    String group() {
+        return group;
+    }
+
     /**
      * Leases records. Waits if there are none. Creates the group with the cluster's defaults if it does not exist. If the connection
      * breaks, some records may be leased; they are delivered again when their leases expire.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -26,7 +27,7 @@ public final class QueueWorker implements AutoCloseable {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
 
     private final QueueConsumer consumer;
-    private final Handler handler;
+    private final Processing processing;
     private final Closing closer;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicInteger running;
@@ -50,6 +51,30 @@ public final class QueueWorker implements AutoCloseable {
         void handle(ReceivedRecord record) throws Exception;
     }
 
+    /** Processes a record in a transaction: see {@link HoldfastClient#newTransactionalWorker}. */
+    public interface TransactionalHandler {
+        /**
+         * The same as {@link Handler#handle}. It can run more than once for a record, but readers see the results of only one run. If a
+         * result cannot be stored, the record fails.
+         */
+        void handle(ReceivedRecord record, Results results) throws Exception;
+    }
+
+    /** Takes the results of a record. They are stored if, and only if, the record is accepted. */
+    public interface Results {
+        /** See {@link Transaction#send}. */
+        CompletableFuture<RecordPosition> send(ProducerRecord result);
+    }
+
+    /** Runs a handler, and settles its record. */
+    interface Processing {
+        /** @throws HoldfastException if the worker must stop */
+        void process(QueueDelivery delivery);
+
+        /** Called when the worker is closed. */
+        default void close() {}
+    }
+
     /** Thrown by a handler for a record that can never be processed. */
     public static final class RejectedException extends Exception {
         private static final long serialVersionUID = 1L;
@@ -62,11 +87,11 @@ public final class QueueWorker implements AutoCloseable {
     QueueWorker(
             QueueConsumer consumer,
             int threadCount,
-            Handler handler,
+            Processing processing,
             ScheduledExecutorService timer,
             Callbacks callbacks) {
         this.consumer = consumer;
-        this.handler = handler;
+        this.processing = processing;
         closer = new Closing(callbacks);
         running = new AtomicInteger(threadCount);
         renewals = timer.scheduleWithFixedDelay(this::renew, RENEW_CHECK_MS, RENEW_CHECK_MS, TimeUnit.MILLISECONDS);
@@ -94,7 +119,7 @@ public final class QueueWorker implements AutoCloseable {
                     Job job = new Job(Thread.currentThread(), delivery);
                     jobs.add(job);
                     try {
-                        handle(delivery);
+                        processing.process(delivery);
                     } finally {
                         jobs.remove(job);
                     }
@@ -131,16 +156,22 @@ public final class QueueWorker implements AutoCloseable {
         consumer.finish();
     }
 
-    private void handle(QueueDelivery delivery) {
-        Throwable thrown = null;
-        try {
-            handler.handle(delivery.record());
-        } catch (Throwable e) { // an Error may also be caused by the record
-            thrown = e;
-        }
-        if (thrown == null) {
+    /** Accepts each record when the handler returns. */
+    static Processing accepting(Handler handler) {
+        return delivery -> {
+            try {
+                handler.handle(delivery.record());
+            } catch (Throwable e) { // an Error may also be caused by the record
+                fail(delivery, e);
+                return;
+            }
             delivery.accept();
-        } else if (thrown instanceof RejectedException) {
+        };
+    }
+
+    /** Settles a record whose handler has thrown. */
+    static void fail(QueueDelivery delivery, Throwable thrown) {
+        if (thrown instanceof RejectedException) {
             delivery.reject(reason(thrown));
         } else {
             delivery.retry(null, reason(thrown));
@@ -184,6 +215,7 @@ public final class QueueWorker implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         jobs.forEach(job -> consumer.leave(job.delivery));
+        processing.close();
         consumer.close();
         renewals.cancel(false);
     }

@@ -35,6 +35,9 @@ import io.holdfast.v1.ReceiveRequest;
 import io.holdfast.v1.ReceiveResponse;
 import io.holdfast.v1.Route;
 import io.holdfast.v1.RouteServiceGrpc;
+import io.holdfast.v1.SettleRequest;
+import io.holdfast.v1.SettleResponse;
+import io.holdfast.v1.SettleResult;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicConfig;
@@ -51,6 +54,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A node with one topic, {@code t}, of one partition, which answers as a test tells it to: at first not at all. */
 final class ScriptedNode implements AutoCloseable {
@@ -63,6 +67,10 @@ final class ScriptedNode implements AutoCloseable {
     volatile BiConsumer<HeartbeatRequest, StreamObserver<HeartbeatResponse>> heartbeat = (request, to) -> {};
     final BlockingQueue<LeaveConsumerGroupRequest> left = new LinkedBlockingQueue<>();
     final BlockingQueue<CommitOffsetsRequest> committed = new LinkedBlockingQueue<>();
+    final ScriptedCoordinator coordinator = new ScriptedCoordinator();
+    final BlockingQueue<SettleRequest> settled = new LinkedBlockingQueue<>();
+    /** The result of each settlement of a single call. */
+    volatile Supplier<SettleResult> settleResult = SettleResult::getDefaultInstance;
 
     private final Queue<StreamObserver<WatchRoutesResponse>> watches = new ConcurrentLinkedQueue<>();
     private final Server server;
@@ -78,6 +86,7 @@ final class ScriptedNode implements AutoCloseable {
                 .addService(new Topics())
                 .addService(new Queues())
                 .addService(new Streams())
+                .addService(coordinator)
                 .build()
                 .start();
         answerOnce();
@@ -235,6 +244,15 @@ final class ScriptedNode implements AutoCloseable {
         @Override
         public StreamObserver<ReceiveRequest> receive(StreamObserver<ReceiveResponse> to) {
             return each(request -> receive.accept(request, to), () -> receiveEnded.accept(to));
+        }
+
+        @Override
+        public void settle(SettleRequest request, StreamObserver<SettleResponse> to) {
+            settled.add(request);
+            SettleResponse.Builder response = SettleResponse.newBuilder();
+            request.getSettlementsList().forEach(settlement -> response.addResults(settleResult.get()));
+            to.onNext(response.build());
+            to.onCompleted();
         }
     }
 
