@@ -23,6 +23,10 @@ final class NodeGauges {
                 .count());
         registry.register("holdfast.partitions.damaged", (Gauge<Integer>)
                 () -> state.damaged().here().size());
+        registry.register("holdfast.stable.offset.lag", (Gauge<Long>) () -> state.replicas().values().stream()
+                .mapToLong(NodeGauges::stableOffsetLag)
+                .max()
+                .orElse(0));
         registry.register("holdfast.append.inflight.bytes", (Gauge<Long>)
                 () -> partitions.nodeBudget().used());
         registry.register("holdfast.read.waiting", (Gauge<Integer>) () -> state.replicas().values().stream()
@@ -37,5 +41,11 @@ final class NodeGauges {
         registry.register("holdfast.disk.bytes", (Gauge<Long>) disk::totalBytes);
         registry.register("holdfast.disk.free.bytes", (Gauge<Long>) disk::freeBytes);
         registry.register("holdfast.connections", (Gauge<Integer>) server::connections);
+    }
+
+    /** The offsets that an open transaction keeps from readers. */
+    private static long stableOffsetLag(PartitionReplica replica) {
+        long highWatermark = replica.highWatermark(); // first, so that appends in between do not count
+        return Math.max(0, highWatermark - replica.stableOffset());
     }
 }

@@ -52,6 +52,7 @@ public final class RecordBatch {
     static final int PRODUCER_EPOCH_AT = 51;
     static final int BASE_SEQUENCE_AT = 53;
     static final int RECORD_COUNT_AT = 57;
+    private static final int TRANSACTIONAL = 0x10;
 
     /**
      * Limit of the headers of all records together. Each header is up to three objects, so a limit of bytes would not limit their memory.
@@ -148,6 +149,28 @@ public final class RecordBatch {
         batch.putShort(at + PRODUCER_EPOCH_AT, RecordBatchBuilder.headerEpoch(epoch));
         batch.putInt(at + BASE_SEQUENCE_AT, RecordBatchBuilder.headerSequence(firstSequence));
         batch.putInt(at + CRC_AT, computeCrc(batch));
+    }
+
+    /** Whether the bytes are an undamaged batch with the attribute that Kafka's producers set in a transaction. */
+    public boolean isTransactional() {
+        return bytes.remaining() >= HEADER_BYTES
+                && bytes.get(MAGIC_AT) == MAGIC
+                && (bytes.getShort(ATTRIBUTES_AT) & TRANSACTIONAL) != 0
+                && !hasWrongChecksum();
+    }
+
+    /**
+     * This batch, or a copy without the attribute if it {@link #isTransactional}. Stored batches never have the attribute: it tells Kafka's
+     * readers to expect a marker record, and {@link #verify} refuses it.
+     */
+    public RecordBatch withoutTransactional() {
+        if (!isTransactional()) {
+            return this;
+        }
+        ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes()).flip();
+        copy.putShort(ATTRIBUTES_AT, (short) (copy.getShort(ATTRIBUTES_AT) & ~TRANSACTIONAL));
+        copy.putInt(CRC_AT, computeCrc(copy));
+        return new RecordBatch(copy);
     }
 
     /** CRC32C of everything after the CRC field. */

@@ -34,6 +34,7 @@ final class HibernatedLog implements Closeable {
     private final long rowsGeneration;
     private final CompactionState compaction;
     private final long stableOffset;
+    private final long recordsEnd;
     /** Tables that stay in memory, by table id. Guarded by itself. */
     private final Map<Integer, ReplicatedTable> kept = new HashMap<>();
 
@@ -54,6 +55,7 @@ final class HibernatedLog implements Closeable {
         this.checkpoint = stored == null ? LogCheckpoint.EMPTY : CheckpointRows.toLog(stored);
         this.compaction = stored == null ? CompactionState.getDefaultInstance() : stored.getCompaction();
         this.rowsGeneration = stored == null ? 0 : stored.getRowsGeneration();
+        this.recordsEnd = stored != null && stored.hasRecordsEnd() ? stored.getRecordsEnd() : checkpoint.nextOffset();
         this.stableOffset =
                 stored != null && stored.hasStableOffset() ? stored.getStableOffset() : checkpoint.nextOffset();
     }
@@ -89,6 +91,10 @@ final class HibernatedLog implements Closeable {
 
     long offsetAt(long timeMs) throws IOException {
         return startOffset() == nextOffset() ? nextOffset() : open().offsetAt(timeMs);
+    }
+
+    long recordsEnd(long untilOffset) throws IOException {
+        return untilOffset >= recordsEnd ? recordsEnd : open().recordsEnd(untilOffset);
     }
 
     long offsetKeeping(long bytesMax) throws IOException {

@@ -6,9 +6,11 @@ import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitCommand;
 import io.holdfast.internal.v1.TrimCommand;
+import io.holdfast.v1.ErrorReason;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,13 @@ public final class LogCommands {
     public CompletableFuture<Long> trim(long beforeOffset, Collection<Long> queueGroupIds) {
         if (beforeOffset > replica.highWatermark()) {
             return CompletableFuture.failedFuture(replica.log().outOfRange(beforeOffset));
+        }
+        long stable = replica.stableOffset();
+        if (beforeOffset > stable) {
+            return CompletableFuture.failedFuture(Refusal.of(
+                    ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                    "delete only the records before offset " + stable + ", or wait: an open transaction begins there",
+                    Map.of("stable_offset", Long.toString(stable))));
         }
         return propose(entry -> entry.setTrim(
                         TrimCommand.newBuilder().setBeforeOffset(beforeOffset).addAllQueueGroupIds(queueGroupIds)))

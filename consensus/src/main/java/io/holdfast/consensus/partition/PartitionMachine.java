@@ -161,8 +161,21 @@ final class PartitionMachine extends GroupMachine {
             checkpoint.setMembers(ByteString.copyFrom(members.duplicate()));
         }
         CheckpointRows.addLog(checkpoint, log().checkpoint());
+        addRecordsEnd(checkpoint);
         state().store(checkpoint);
         log().checkpointStored();
+    }
+
+    /** Lets a hibernated replica tell where its records end without opening its files. */
+    private void addRecordsEnd(PartitionCheckpoint.Builder checkpoint) throws IOException {
+        try {
+            long recordsEnd = log().recordsEnd(checkpoint.getNextOffset());
+            if (recordsEnd < checkpoint.getNextOffset()) {
+                checkpoint.setRecordsEnd(recordsEnd);
+            }
+        } catch (DamagedLogException e) { // reads report it; the other records stay readable
+            LOG.warn("{} cannot find its last record: {}", groupId(), e.getMessage());
+        }
     }
 
     @Override
@@ -247,13 +260,9 @@ final class PartitionMachine extends GroupMachine {
             log().ensureWritten(frame(id), payload.asReadOnlyByteBuffer());
         }
         PartitionReply reply = state().apply(parsed, frame(id), log());
+        // Before the entry counts as applied, so that a read which has waited for the entry finds its records.
+        ends.advance(reply.getHighWatermark(), state().stableOffset(reply.getHighWatermark()));
         return ByteBuffer.wrap(reply.toByteArray());
-    }
-
-    @Override
-    protected void applied() {
-        long end = log().nextOffset();
-        ends.advance(end, state().stableOffset(end));
     }
 
     /** Asks the state a short question, under the state lock. */

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Compaction of a replica. The leader decides which records the group removes; each replica rewrites its own files. Any thread; the calls
+ * Compaction of a replica. The leader decides which records the group removes; each replica rewrites its own files, also after aborts.
+ * Any thread; the calls
  * block.
  */
 public final class ReplicaCompaction implements ReplicaComponent {

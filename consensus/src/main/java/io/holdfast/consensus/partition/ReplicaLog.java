@@ -144,14 +144,29 @@ public final class ReplicaLog implements ReadableLog {
         return replica.ask(open -> open.log().offsetAt(timeMs), hibernated -> hibernated.offsetAt(timeMs));
     }
 
-    /** Converts a start position to an offset of this log. Without a position: the start of the log. */
+    /** The offset after the last record before this offset that exists; see {@link PartitionLog#recordsEnd}. */
+    public long recordsEnd(long untilOffset) {
+        return replica.ask(
+                open -> open.log().recordsEnd(untilOffset), hibernated -> hibernated.recordsEnd(untilOffset));
+    }
+
+    /** Converts a start position to an offset, for a reader of committed records. Without a position: the start of the log. */
     public long offsetOf(Start position) {
+        return offsetOf(position, replica.stableOffset());
+    }
+
+    /** Like {@link #offsetOf(Start)}, for a reader for which the log ends at {@code end}. */
+    public long offsetOf(Start position, long end) {
         return switch (position.getAtCase()) {
             case OFFSET -> position.getOffset();
             case TIME ->
-                offsetAt(position.getTime().getSeconds() * 1000
-                        + position.getTime().getNanos() / 1_000_000);
-            case LATEST -> replica.highWatermark();
+                Math.max(
+                        startOffset(),
+                        Math.min(
+                                end,
+                                offsetAt(position.getTime().getSeconds() * 1000
+                                        + position.getTime().getNanos() / 1_000_000)));
+            case LATEST -> end;
             default -> startOffset();
         };
     }

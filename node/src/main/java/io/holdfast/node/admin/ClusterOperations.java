@@ -11,6 +11,7 @@ import io.holdfast.internal.v1.SetNodeStateCommand;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
@@ -26,6 +27,7 @@ import io.holdfast.v1.ListEventsResponse;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.RaiseFeatureLevelRequest;
 import io.holdfast.v1.RaiseFeatureLevelResponse;
+import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.SetNodeStateRequest;
 import io.holdfast.v1.SetNodeStateResponse;
 import java.time.Duration;
@@ -43,6 +45,7 @@ public final class ClusterOperations {
     private final MetadataClient client;
     private final ClusterReport report;
     private final Headers headers;
+    private final AccessControl access;
     private final Forwarder forwarder;
     private final ScheduledExecutorService timer;
 
@@ -51,6 +54,7 @@ public final class ClusterOperations {
         this.client = node.metadata();
         this.report = new ClusterReport(state, metadata, channels, disk, node.headers());
         this.headers = node.headers();
+        this.access = node.access();
         this.forwarder = node.forwarder();
         this.timer = node.timer();
     }
@@ -70,7 +74,8 @@ public final class ClusterOperations {
         return forwarder.runOn(
                 context,
                 request.getNodeId(),
-                () -> report.describe(request),
+                () -> report.describe(
+                        request, id -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_PRODUCER, id)),
                 node -> ClusterServiceGrpc.newFutureStub(node).describeCluster(request));
     }
 

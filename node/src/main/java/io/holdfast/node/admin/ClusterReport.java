@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Describes the cluster as this node sees it: the nodes, and the replicas of this node. Any thread. */
 final class ClusterReport {
@@ -50,7 +51,8 @@ final class ClusterReport {
         this.headers = headers;
     }
 
-    CompletableFuture<DescribeClusterResponse> describe(DescribeClusterRequest request) {
+    /** @param maySee whether the caller may see a transactional id */
+    CompletableFuture<DescribeClusterResponse> describe(DescribeClusterRequest request, Predicate<String> maySee) {
         List<CompletableFuture<NodeStatus>> nodes = new ArrayList<>();
         Set<String> only = Set.copyOf(request.getTopicsList());
         MetadataImage image = state.image();
@@ -69,7 +71,7 @@ final class ClusterReport {
             PartitionCounts.add(response, state.image().topics().values());
             for (TopicRow topic : state.image().topics().values()) {
                 if (request.getReplicas() && (only.isEmpty() || only.contains(topic.getName()))) {
-                    addReplicas(response, topic);
+                    addReplicas(response, topic, maySee);
                 }
             }
             return response.build();
@@ -140,7 +142,7 @@ final class ClusterReport {
                         status.setReachable(failure == null).build());
     }
 
-    private void addReplicas(DescribeClusterResponse.Builder response, TopicRow topic) {
+    private void addReplicas(DescribeClusterResponse.Builder response, TopicRow topic, Predicate<String> maySee) {
         for (int p = 0; p < topic.getAssignmentsCount(); p++) {
             GroupId group = GroupId.ofPartition(topic.getTopicId(), p);
             ReplicaStatus.Builder status = ReplicaStatus.newBuilder()
@@ -159,6 +161,7 @@ final class ClusterReport {
                         .setAppliedIndex(Math.max(0, replica.group().appliedIndex()))
                         .setCommittedIndex(Math.max(0, replica.group().committedIndex()))
                         .setBytesOnDisk(replica.log().bytesOnDisk());
+                addOldestTransaction(status, replica, maySee);
             } else if (damage == null) {
                 continue;
             }
@@ -167,6 +170,20 @@ final class ClusterReport {
             }
             response.addReplicas(status);
         }
+    }
+
+    private static void addOldestTransaction(
+            ReplicaStatus.Builder status, PartitionReplica replica, Predicate<String> maySee) {
+        if (replica.stableOffset() >= status.getHighWatermark()) {
+            return;
+        }
+        replica.openTransactions().stream().findFirst().ifPresent(oldest -> {
+            Long first = oldest.firstOffset();
+            if (first != null && first < status.getHighWatermark()) {
+                String id = oldest.stamp().getId();
+                status.setStableOffset(first).setOldestTransaction(maySee.test(id) ? id : "");
+            }
+        });
     }
 
     private static ReplicaRole role(PartitionReplica replica) {

@@ -23,10 +23,10 @@ final class CompactionDue {
 
     private CompactionDue() {}
 
-    /** Whether compaction may be needed. Does not read files. */
+    /** Whether compaction may be needed. Does not read records, or the files of a hibernated replica. */
     static boolean isWorthALook(PartitionReplica replica, Compaction config, long nowMs) {
         CompactionState state = replica.compaction().state();
-        return state.getCompactedTo() < replica.highWatermark()
+        return state.getCompactedTo() < replica.log().recordsEnd(replica.stableOffset())
                 || tombstonesMayGoTo(replica, config, nowMs) > state.getTombstonesGoneTo();
     }
 
@@ -42,7 +42,9 @@ final class CompactionDue {
         long afterMs = afterMs(config);
         long start = replica.log().startOffset();
         long dirtyFrom = Math.max(start, state.getCompactedTo());
-        long old = afterMs == 0 ? replica.highWatermark() : replica.log().offsetAt(nowMs - afterMs);
+        // A record that may still be aborted must not supersede another one.
+        long stable = replica.stableOffset();
+        long old = afterMs == 0 ? stable : Math.min(stable, replica.log().offsetAt(nowMs - afterMs));
         long bound = Math.min(unsettled, old);
         long to = Math.max(dirtyFrom, bound);
         long tombstones = tombstonesStay ? 0 : Math.min(bound, tombstonesMayGoTo(replica, config, nowMs));
@@ -51,10 +53,10 @@ final class CompactionDue {
         return due ? new Scope(start, state.getCompactedTo(), to, tombstones) : null;
     }
 
-    /** The last record of a log stays, so that every reader reaches the end by a record. */
+    /** The last committed record of a log stays, so that every reader reaches the end by a record. */
     private static long tombstonesMayGoTo(PartitionReplica replica, Compaction config, long nowMs) {
         long expired = Compactions.tombstonesMayGoTo(replica.compaction().state(), nowMs, keepMs(config));
-        return Math.min(expired, Math.max(0, replica.highWatermark() - 1));
+        return Math.min(expired, Math.max(0, replica.log().recordsEnd(replica.stableOffset()) - 1));
     }
 
     private static boolean isDirty(PartitionReplica replica, Compaction config, long from, long to, long nowMs)

@@ -34,6 +34,11 @@ final class BatchCheck {
      */
     List<RecordBatch> accept(MetadataImage image, GroupId group, RecordBatch batch) {
         checkSize(batch);
+        if (batch.isTransactional()) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_INVALID_BATCH,
+                    "send the batch in a transaction, or clear its attribute: it is marked as transactional");
+        }
         MessageLimits topic = limitsOf(image, group);
         if (batch.sizeInBytes() > topic.batchBytes()) {
             throw tooLarge("send smaller batches, or raise the topic's maximum message size: this one has "

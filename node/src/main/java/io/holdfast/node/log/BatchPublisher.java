@@ -94,7 +94,8 @@ final class BatchPublisher {
         if (scheduled && expectedOffset != null) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
-        RecordBatch sent = new RecordBatch(bytes);
+        RecordBatch sent =
+                terms.transaction() == null ? new RecordBatch(bytes) : new RecordBatch(bytes).withoutTransactional();
         List<RecordBatch> accepted = appends.accept(group, sent);
         TopicConfig topic = config(group);
         long nowMs = System.currentTimeMillis();

@@ -201,7 +201,10 @@ public final class LogOperations {
                                 .thenApply(ok -> LookupOffsetsResponse.newBuilder()
                                         .addOffsets(PartitionOffset.newBuilder()
                                                 .setPartition(partition)
-                                                .setOffset(reads.startOffset(replica, request.getAt())))
+                                                .setOffset(reads.startOffset(
+                                                        replica,
+                                                        request.getAt(),
+                                                        Isolation.of(request.getUncommitted()))))
                                         .build());
                     },
                     leader -> LogServiceGrpc.newFutureStub(leader).lookupOffsets(alone));

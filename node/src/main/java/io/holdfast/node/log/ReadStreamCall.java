@@ -61,6 +61,10 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
             this.offset = offset;
         }
 
+        Isolation isolation() {
+            return Isolation.of(request.getUncommitted());
+        }
+
         long until() {
             return request.hasUntilOffset() ? request.getUntilOffset() : Long.MAX_VALUE;
         }
@@ -104,7 +108,11 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                 return;
             }
             try {
-                open = new Open(group, replica, request, reads.startOffset(replica, request.getStart()));
+                open = new Open(
+                        group,
+                        replica,
+                        request,
+                        reads.startOffset(replica, request.getStart(), Isolation.of(request.getUncommitted())));
                 wake();
             } catch (Refusal e) {
                 fail(e);
@@ -145,7 +153,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                     return; // new credit or a ready connection will continue the call
                 }
                 reads.checkInUse(read.group, read.replica);
-                if (read.replica.highWatermark() <= read.offset) {
+                if (read.isolation().end(read.replica) <= read.offset) {
                     if (read.replica.highWatermark() < read.offset) {
                         // The offset is out of range; this call reports it.
                         reads.slice(read.group, read.replica, read.request, read.offset);
@@ -163,7 +171,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
 
     private void waitForMore(Open read) {
         if (waiting.compareAndSet(false, true)) {
-            stopWaiting = read.replica.whenReadable(read.offset, () -> {
+            stopWaiting = read.isolation().whenReadable(read.replica, read.offset, () -> {
                 waiting.set(false);
                 wake();
             });
@@ -231,7 +239,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
             to.send(ReadStreamResponse.newBuilder()
                     .setResponse(ReadResponse.newBuilder()
                             .setNextOffset(read.offset)
-                            .setHighWatermark(read.replica.highWatermark())
+                            .setHighWatermark(read.isolation().end(read.replica))
                             .setLogStartOffset(read.replica.log().startOffset()))
                     .build());
         }

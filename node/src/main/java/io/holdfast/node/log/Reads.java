@@ -107,28 +107,37 @@ public final class Reads {
                         consistency.getSessionToken(), replica.group().group());
                 yield seen == 0
                         ? CompletableFuture.completedFuture(null)
-                        : seen(replica, seen - 1, deadline).thenAccept(there -> {
+                        : seen(replica, seen - 1, deadline).thenCompose(there -> {
                             if (!there) {
                                 throw tooStale(replica, "it does not have offset " + (seen - 1) + " yet");
                             }
+                            // The session may have seen the end of a transaction that is still open here.
+                            return replica.stableOffset() >= seen
+                                    ? CompletableFuture.completedFuture(null)
+                                    : confirmed(replica, replica.barrier(), deadline);
                         });
             }
             case STALENESS_MAX -> {
                 var bound = consistency.getStalenessMax();
                 long nanos = TimeUnit.SECONDS.toNanos(bound.getSeconds()) + bound.getNanos();
-                yield timely(replica.barrier(nanos), deadline)
-                        .exceptionallyCompose(
-                                e -> CompletableFuture.failedFuture(tooStale(replica, "it cannot reach the leader")));
+                yield confirmed(replica, replica.barrier(nanos), deadline);
             }
             default -> timely(replica.barrier(), deadline);
         };
+    }
+
+    private CompletableFuture<Void> confirmed(
+            PartitionReplica replica, CompletableFuture<Void> barrier, long deadline) {
+        return timely(barrier, deadline)
+                .exceptionallyCompose(
+                        e -> CompletableFuture.failedFuture(tooStale(replica, "it cannot reach the leader")));
     }
 
     private CompletableFuture<Boolean> seen(PartitionReplica replica, long offset, long deadline) {
         if (!replica.isOpen() && replica.highWatermark() <= offset) {
             replica.activate(); // other replicas have been activated and have newer records
         }
-        return readable(replica, offset, deadline);
+        return readable(replica, Isolation.UNCOMMITTED, offset, deadline);
     }
 
     private Refusal tooStale(PartitionReplica replica, String why) {
@@ -167,8 +176,9 @@ public final class Reads {
     }
 
     /** Completes on the executor: with true when the offset can be read, or with false after the deadline. */
-    CompletableFuture<Boolean> readable(PartitionReplica replica, long offset, long deadline) {
-        if (replica.highWatermark() > offset) {
+    private CompletableFuture<Boolean> readable(
+            PartitionReplica replica, Isolation isolation, long offset, long deadline) {
+        if (isolation.end(replica) > offset) {
             return CompletableFuture.completedFuture(true);
         }
         long left = deadline - System.nanoTime();
@@ -182,12 +192,12 @@ public final class Reads {
                 () -> {
                     if (done.compareAndSet(false, true)) {
                         stopWaiting[0].run();
-                        executor.execute(() -> result.complete(replica.highWatermark() > offset));
+                        executor.execute(() -> result.complete(isolation.end(replica) > offset));
                     }
                 },
                 left,
                 TimeUnit.NANOSECONDS);
-        stopWaiting[0] = replica.whenReadable(offset, () -> {
+        stopWaiting[0] = isolation.whenReadable(replica, offset, () -> {
             if (done.compareAndSet(false, true)) {
                 timeout.cancel(false);
                 executor.execute(() -> result.complete(true));
@@ -197,14 +207,14 @@ public final class Reads {
     }
 
     /** Converts the start position of a read to an offset. */
-    long startOffset(PartitionReplica replica, Start start) {
+    long startOffset(PartitionReplica replica, Start start, Isolation isolation) {
         if (start.hasOffset() && start.getOffset() < 0) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                     "start between offsets " + replica.log().startOffset() + " and " + replica.highWatermark()
                             + ": offset " + Long.toUnsignedString(start.getOffset()) + " is not in the log");
         }
-        return replica.log().offsetOf(start);
+        return replica.log().offsetOf(start, isolation.end(replica));
     }
 
     /**
@@ -213,7 +223,8 @@ public final class Reads {
     public CompletableFuture<ReadResponse> read(GroupId group, ReadRequest request, long deadline) {
         PartitionReplica replica = replica(group);
         return fresh(replica, request.getConsistency(), deadline).thenCompose(ok -> {
-            long offset = startOffset(replica, request.getStart());
+            Isolation isolation = Isolation.of(request.getUncommitted());
+            long offset = startOffset(replica, request.getStart(), isolation);
             long waitNanos = TimeUnit.SECONDS.toNanos(request.getWait().getSeconds())
                     + request.getWait().getNanos();
             long until = request.hasUntilOffset() ? request.getUntilOffset() : Long.MAX_VALUE;
@@ -226,7 +237,7 @@ public final class Reads {
             }
             // Answers shortly before the caller's deadline.
             long wakeAt = Math.min(System.nanoTime() + waitNanos, deadline - TimeUnit.MILLISECONDS.toNanos(20));
-            return readable(replica, offset, wakeAt).thenApply(there -> {
+            return readable(replica, isolation, offset, wakeAt).thenApply(there -> {
                 checkInUse(group, replica);
                 return slice(group, replica, request, offset);
             });
@@ -245,7 +256,10 @@ public final class Reads {
 
     /** @param memory may contain the batches of the response */
     ReadResponse slice(GroupId group, PartitionReplica replica, ReadRequest request, long offset, ReadMemory memory) {
-        long until = request.hasUntilOffset() ? request.getUntilOffset() : Long.MAX_VALUE;
+        // Taken before the read: records below it are committed, or were removed before it rose.
+        Isolation isolation = Isolation.of(request.getUncommitted());
+        long end = isolation.end(replica);
+        long until = request.hasUntilOffset() ? Math.min(end, request.getUntilOffset()) : end;
         int bytesMax =
                 (int) Math.min(bytesMax(limits), request.getBytesMax() <= 0 ? BYTES_DEFAULT : request.getBytesMax());
         LogSlice slice = replica.log().read(offset, until, bytesMax, memory);
@@ -269,7 +283,7 @@ public final class Reads {
             next = decoded.nextOffset();
         }
         metrics.readBytes.mark(slice.bytes().remaining());
-        long highWatermark = replica.highWatermark();
+        long highWatermark = isolation.end(replica);
         ByteString token = request.getConsistency().hasSessionToken()
                 ? request.getConsistency().getSessionToken()
                 : ByteString.EMPTY;

@@ -143,8 +143,9 @@ final class Retention implements AutoCloseable {
     }
 
     private static void trim(PartitionReplica replica, long beforeOffset, List<Long> queueGroupIds) {
-        if (beforeOffset > replica.log().startOffset()) {
-            replica.commands().trim(beforeOffset, queueGroupIds).exceptionally(failure -> {
+        long before = Math.min(beforeOffset, replica.stableOffset());
+        if (before > replica.log().startOffset()) {
+            replica.commands().trim(before, queueGroupIds).exceptionally(failure -> {
                 LOG.debug("could not trim {} yet: {}", replica.group().group(), failure.getMessage());
                 return 0L;
             });
@@ -180,7 +181,7 @@ final class Retention implements AutoCloseable {
                 return limit;
             }
             long done = Math.min(
-                    replica.highWatermark(), Math.min(settled.orElse(Long.MAX_VALUE), read.orElse(Long.MAX_VALUE)));
+                    replica.stableOffset(), Math.min(settled.orElse(Long.MAX_VALUE), read.orElse(Long.MAX_VALUE)));
             long to = settledGo() ? Math.max(limit, done) : limit;
             return config.getProtectUnsettled() ? Math.min(to, done) : to;
         }

@@ -103,6 +103,16 @@ final class LogReader {
         return end;
     }
 
+    long recordsEnd(long untilOffset) throws IOException {
+        return ask(all -> {
+            long end = -1;
+            for (int i = all.size() - 1; i >= 0 && end < 0; i--) {
+                end = all.get(i).recordsEnd(untilOffset);
+            }
+            return Math.max(end, offsets.start());
+        });
+    }
+
     long offsetKeeping(long bytesMax) throws IOException {
         return ask(all -> offsetKeeping(all, bytesMax));
     }

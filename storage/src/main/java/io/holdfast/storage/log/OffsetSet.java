@@ -112,6 +112,23 @@ final class OffsetSet {
         return next(from, ALL) >= until;
     }
 
+    /** The offset after the last one before {@code until} that is not in the set; 0 if there is none. */
+    long endOfOthers(long until) {
+        long end = until;
+        while (end > 0) {
+            long word = (end - 1) >> WORD_SHIFT;
+            int found = Arrays.binarySearch(starts, 0, count, word);
+            int i = found >= 0 ? found : -found - 2;
+            long pattern = i < 0 ? 0 : patterns[i];
+            long others = ~pattern & ALL >>> -end;
+            if (others != 0) {
+                return (word << WORD_SHIFT) + Long.SIZE - Long.numberOfLeadingZeros(others);
+            }
+            end = (pattern == ALL ? starts[i] : word) << WORD_SHIFT;
+        }
+        return 0;
+    }
+
     /** In order. Adjacent ranges are joined. */
     List<OffsetRange> ranges() {
         List<OffsetRange> ranges = new ArrayList<>();

@@ -338,6 +338,14 @@ public final class PartitionLog implements Closeable {
     }
 
     /**
+     * The offset after the last record before {@code untilOffset} that exists, or {@link #startOffset} if there is none. At the end of a
+     * log that is being written to, it reads no file.
+     */
+    public long recordsEnd(long untilOffset) throws IOException {
+        return reader.recordsEnd(untilOffset);
+    }
+
+    /**
      * The first offset such that all batches from there on have at most this many bytes. A log with this size limit should start there. At
      * least {@link #startOffset}, at most {@link #nextOffset}.
      */

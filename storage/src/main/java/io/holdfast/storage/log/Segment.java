@@ -34,6 +34,8 @@ final class Segment implements Closeable {
     private final BatchIndex index;
     private volatile long appliedBytes;
     private volatile long baseOffset = -1;
+    /** -1 until a batch is added after the segment was opened. */
+    private volatile long nextOffset = -1;
     /** Null if no record was removed. */
     private volatile @Nullable RemovedOffsets removed;
 
@@ -184,7 +186,32 @@ final class Segment implements Closeable {
 
     /** Offset after the last record that was appended to this segment; -1 if there is none. */
     long nextOffset() throws IOException {
-        return index.count() == 0 ? -1 : index.get(index.count() - 1).nextOffset();
+        long known = nextOffset;
+        return known >= 0 || index.count() == 0
+                ? known
+                : index.get(index.count() - 1).nextOffset();
+    }
+
+    /** The offset after the last record before {@code until} that was not removed; -1 if this segment has none. */
+    long recordsEnd(long until) throws IOException {
+        OffsetSet gone = removed();
+        long first = baseOffset;
+        long last = nextOffset();
+        long end = Math.min(until, last);
+        while (first >= 0 && end > first) {
+            // The offsets between the batches of a rewritten segment have no records, and are not in the set.
+            long inBatch = end == last
+                    ? end
+                    : Math.min(
+                            end,
+                            index.get(index.lastAtMost(BatchEntry::baseOffset, end - 1))
+                                    .nextOffset());
+            end = gone.endOfOthers(inBatch);
+            if (end == inBatch) {
+                return end;
+            }
+        }
+        return -1;
     }
 
     /** Lowest Raft index that a frame of this segment can have. */
@@ -220,6 +247,7 @@ final class Segment implements Closeable {
 
     void addEntry(BatchEntry entry, WriteBuffers buffers) throws IOException {
         index.append(entry, buffers);
+        nextOffset = entry.nextOffset();
         if (baseOffset < 0) {
             baseOffset = entry.baseOffset();
         }

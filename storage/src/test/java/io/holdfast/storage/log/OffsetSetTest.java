@@ -53,6 +53,7 @@ class OffsetSetTest {
             int next = model.nextSetBit(i);
             assertThat(set.hasAny(base + i, base + until)).isEqualTo(next >= 0 && next < until);
             assertThat(set.hasAll(base + i, base + until)).isEqualTo(model.nextClearBit(i) >= until);
+            assertThat(set.endOfOthers(base + i + 1)).isEqualTo(base + model.previousClearBit(i) + 1);
         }
         BitSet again = new BitSet();
         set.ranges().forEach(range -> again.set((int) (range.from() - base), (int) (range.until() - base)));
