@@ -4,6 +4,7 @@ import io.holdfast.consensus.Activity;
 import io.holdfast.consensus.Rates;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Sessions.MemberName;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.ConsumerGroupCreate;
 import io.holdfast.internal.v1.ConsumerGroupDelete;
@@ -11,6 +12,7 @@ import io.holdfast.internal.v1.ConsumerGroupLeave;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupResult;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
+import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.ErrorReason;
@@ -71,19 +73,19 @@ public final class ConsumerGroupCoordinator {
      * Answers when the member's partitions have changed since the version it has seen, or when its wait time is over.
      *
      * @param topicsMustExist whether to refuse names of topics that do not exist. Otherwise they are assigned once they do
-     * @param ignoresSplits whether the member takes a partition that was split off before the group has read its parent. Needs feature level 2
+     * @param takesAtOnce whether the member takes a partition without waiting for its parent or its staged offsets. Needs feature level 2
      */
     public CompletableFuture<HeartbeatResponse> heartbeat(
             HeartbeatRequest request,
             ConsumerGroupConfig config,
             boolean topicsMustExist,
-            boolean ignoresSplits,
+            boolean takesAtOnce,
             long waitMs) {
         Heartbeat heartbeat = new Heartbeat(
                 request,
                 config,
                 topicsMustExist,
-                ignoresSplits,
+                takesAtOnce,
                 sessions.nowMs(),
                 System.nanoTime() + waitMs * 1_000_000);
         return shard.barrier().thenComposeAsync(ok -> step(heartbeat), executor);
@@ -147,7 +149,7 @@ public final class ConsumerGroupCoordinator {
                 .thenAccept(ok -> {});
     }
 
-    /** @return for each partition whether its offset was committed */
+    /** @return for each partition whether its offset was committed, or staged if the commit has a transaction */
     public CompletableFuture<List<Boolean>> commit(String group, ConsumerGroupCommit commit) {
         return commit(group, commit, state -> commit);
     }
@@ -193,6 +195,13 @@ public final class ConsumerGroupCoordinator {
                 });
     }
 
+    /** Stages offsets in a transaction, whoever owns the partitions. */
+    public CompletableFuture<Void> stage(String group, ConsumerGroupStage stage) {
+        return commands.change(
+                        table -> GroupCommands.operation(group).setStage(stage).build())
+                .thenAccept(result -> check(group, result));
+    }
+
     // ---- requests of operators
 
     /** @return false if the group already exists */
@@ -235,7 +244,7 @@ public final class ConsumerGroupCoordinator {
         return commands.changeUnlessUsed(table -> {
                     ConsumerGroupState state = table.state(unused.name());
                     return state == null
-                                    || !state.members().isEmpty()
+                                    || !state.isUnused()
                                     || !UnusedGroup.of(state).equals(unused)
                             ? null
                             : GroupCommands.operation(unused.name())
@@ -248,6 +257,9 @@ public final class ConsumerGroupCoordinator {
     private static void check(String group, ConsumerGroupResult result) {
         if (result.getUnknownGroup()) {
             throw ConsumerGroupViews.notFound(group);
+        }
+        if (result.getTransactionEnded()) {
+            throw OpenTransactions.notOpen();
         }
     }
 
@@ -314,6 +326,8 @@ public final class ConsumerGroupCoordinator {
         });
         sessions.keepOnly(members);
         gone.forEach(this::expel);
+        // The end of a transaction can grant a partition, and is no command of this coordinator.
+        shard.ask(waiters::groupsWithNews).forEach(waiters::wake);
         groups.forEach(rebalancer::update);
         if (groups.isEmpty()) {
             activity.calm(changes);

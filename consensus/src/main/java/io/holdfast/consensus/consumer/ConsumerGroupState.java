@@ -9,18 +9,21 @@ import io.holdfast.internal.v1.ConsumerGroupReport;
 import io.holdfast.internal.v1.ConsumerGroupResult;
 import io.holdfast.internal.v1.ConsumerGroupRow;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
+import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.ConsumerGroupTopics;
 import io.holdfast.internal.v1.MemberShare;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.PartitionRange;
 import io.holdfast.internal.v1.SubscribedTopic;
+import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.v1.ConsumerGroupConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each change of members or topics increases the epoch, and the leader then assigns an intended owner ("target") to each partition. If
  * the target is not the current owner, the partition moves in steps, as in KIP-848: the group asks the owner to release the partition, the
  * owner confirms, and the target receives it. Other members are not affected.
+ *
+ * <p>A transaction that has staged an offset can still commit. The target therefore receives the partition only after that transaction has
+ * ended; otherwise it would process the same records again.
  */
 final class ConsumerGroupState {
     private final String name;
@@ -149,7 +155,7 @@ final class ConsumerGroupState {
     void join(ConsumerGroupJoin join, ConsumerGroupResult.Builder result) {
         GroupMember existing = members.get(join.getMember());
         if (existing != null) {
-            existing.setIgnoresSplits(join.getIgnoresSplits());
+            existing.setTakesAtOnce(join.getTakesAtOnce());
             if (existing.differs(join.getRack(), join.getTopicsList())) {
                 existing.update(join.getRack(), join.getTopicsList());
                 epoch++;
@@ -158,7 +164,7 @@ final class ConsumerGroupState {
         }
         GroupMember joining =
                 new GroupMember(join.getMember(), join.getInstance(), join.getRack(), join.getTopicsList());
-        joining.setIgnoresSplits(join.getIgnoresSplits());
+        joining.setTakesAtOnce(join.getTakesAtOnce());
         GroupMember before = withInstance(join.getInstance());
         if (before != null && !before.isAway()) {
             result.setInstanceInUse(true);
@@ -281,7 +287,8 @@ final class ConsumerGroupState {
                 continue;
             }
             boolean keeps = Objects.equals(partition.owner(), partition.target());
-            if (keeps && partition.lostVersion() != 0) {
+            // An owner that has stopped starts again at the committed offset, like a new one.
+            if (keeps && partition.lostVersion() != 0 && mayStart(owner, partition)) {
                 partition.keep();
                 owner.viewChanged(version);
             } else if (!keeps && partition.lostVersion() == 0) {
@@ -294,12 +301,24 @@ final class ConsumerGroupState {
 
     private void grantFree() {
         for (Ownership partition : partitions.values()) {
-            GroupMember target = partition.target() == null ? null : members.get(partition.target());
-            if (partition.owner() == null && target != null && !target.isAway()) {
-                partition.grant(target.id(), version);
-                target.viewChanged(version);
+            GroupMember next = nextOwner(partition);
+            if (next != null) {
+                partition.grant(next.id(), version);
+                next.viewChanged(version);
             }
         }
+    }
+
+    /** The member that can receive a partition now; null if there is none. */
+    private @Nullable GroupMember nextOwner(Ownership partition) {
+        GroupMember target = partition.target() == null ? null : members.get(partition.target());
+        return partition.owner() == null && target != null && !target.isAway() && mayStart(target, partition)
+                ? target
+                : null;
+    }
+
+    private static boolean mayStart(GroupMember member, Ownership partition) {
+        return member.takesAtOnce() || !partition.hasStaged();
     }
 
     // ---- offsets
@@ -308,22 +327,31 @@ final class ConsumerGroupState {
         for (int i = 0; i < commit.getOwnershipsCount(); i++) {
             OwnedPartition owned = commit.getOwnerships(i);
             Ownership partition = partitions.get(new PartitionName(owned.getTopicId(), owned.getPartition()));
-            if (partition != null
-                    && partition.isOwnedBy(commit.getMember())
-                    && partition.epoch() == owned.getOwnershipEpoch()) {
-                String metadata = commit.getMetadataCount() == 0 ? "" : commit.getMetadata(i);
-                if (commit.getInOrder()) {
-                    partition.seek(
-                            commit.getOffsets(i),
-                            metadata,
-                            commit.getLeaderEpochsCount() == 0 ? Ownership.NO_LEADER_EPOCH : commit.getLeaderEpochs(i));
-                } else {
-                    partition.commit(commit.getOffsets(i), metadata);
-                }
-            } else {
+            if (partition == null
+                    || !partition.isOwnedBy(commit.getMember())
+                    || partition.epoch() != owned.getOwnershipEpoch()) {
                 result.addRefused(i);
+                continue;
+            }
+            OffsetRow row = offset(commit, i);
+            if (commit.hasTransaction()) {
+                partition.stage(commit.getTransaction(), row, commit.getInOrder());
+            } else if (commit.getInOrder()) {
+                partition.seek(row.getOffset(), row.getMetadata(), Ownership.leaderEpoch(row));
+            } else {
+                partition.commit(row.getOffset(), row.getMetadata());
             }
         }
+    }
+
+    private static OffsetRow offset(ConsumerGroupCommit commit, int i) {
+        OffsetRow.Builder row = OffsetRow.newBuilder()
+                .setOffset(commit.getOffsets(i))
+                .setMetadata(commit.getMetadataCount() == 0 ? "" : commit.getMetadata(i));
+        if (commit.getLeaderEpochsCount() > 0 && commit.getLeaderEpochs(i) != Ownership.NO_LEADER_EPOCH) {
+            row.setLeaderEpoch(commit.getLeaderEpochs(i));
+        }
+        return row.build();
     }
 
     /** A commit with the current ownership epochs, for a member that does not know them. Epoch 0, which nobody has, stands for a refusal. */
@@ -348,16 +376,14 @@ final class ConsumerGroupState {
                 continue;
             }
             Ownership partition = partitions.computeIfAbsent(at, Ownership::new);
-            partition.seek(
-                    row.getOffset(),
-                    row.getMetadata(),
-                    row.hasLeaderEpoch() ? row.getLeaderEpoch() : Ownership.NO_LEADER_EPOCH);
+            partition.seek(row.getOffset(), row.getMetadata(), Ownership.leaderEpoch(row));
             GroupMember owner = partition.owner() == null ? null : members.get(partition.owner());
             if (owner != null) {
                 partition.renew(version);
                 owner.viewChanged(version);
             }
         }
+        grantFree(); // the seek has replaced staged offsets
     }
 
     /** Returns null if nothing is left to know about the partition. */
@@ -366,8 +392,51 @@ final class ConsumerGroupState {
             return partition;
         }
         partition.forgetOffset();
-        return topics.containsKey(partition.name().topicId()) ? partition : null;
+        return isUnknown(partition) ? null : partition;
     }
+
+    // ---- transactions
+
+    void stage(ConsumerGroupStage stage) {
+        for (OffsetRow row : stage.getOffsetsList()) {
+            partitions
+                    .computeIfAbsent(new PartitionName(row.getTopicId(), row.getPartition()), Ownership::new)
+                    .stage(stage.getTransaction(), row, true);
+        }
+    }
+
+    /** Whether the group has neither members nor staged offsets. */
+    boolean isUnused() {
+        return members.isEmpty() && partitions.values().stream().noneMatch(Ownership::hasStaged);
+    }
+
+    /** Commits or drops the offsets of a transaction. */
+    void end(TransactionEnd end) {
+        boolean grants = false;
+        for (Iterator<Ownership> all = partitions.values().iterator(); all.hasNext(); ) {
+            Ownership partition = all.next();
+            if (partition.end(end)) {
+                grants |= nextOwner(partition) != null;
+                if (isUnknown(partition)) {
+                    all.remove();
+                }
+            }
+        }
+        // Members would see a new version with each transaction. Without members, the version shows that the group is used.
+        if (grants || members.isEmpty()) {
+            version++;
+            grantFree();
+        }
+    }
+
+    private boolean isUnknown(Ownership partition) {
+        return partition.committed() == null
+                && !partition.hasStaged()
+                && partition.owner() == null
+                && !topics.containsKey(partition.name().topicId());
+    }
+
+    // ---- questions
 
     /** Members that were asked to release a partition and have not confirmed it yet. */
     Set<String> owing() {

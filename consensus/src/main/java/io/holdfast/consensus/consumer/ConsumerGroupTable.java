@@ -1,16 +1,21 @@
 package io.holdfast.consensus.consumer;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.ConsumerGroupCommand;
+import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupReply;
 import io.holdfast.internal.v1.ConsumerGroupResult;
 import io.holdfast.internal.v1.ConsumerGroupRow;
 import io.holdfast.internal.v1.ConsumerGroupTableRow;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +35,8 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     private final Map<String, ConsumerGroupState> states = new TreeMap<>();
     /** Groups that changed since the last checkpoint. */
     private final Set<String> dirty = new HashSet<>();
+    /** The groups in which a producer may have staged offsets, by its id. */
+    private final SetMultimap<Long, String> staging = HashMultimap.create();
     /** Highest version of a deleted group. A new group continues from there, so it never repeats the ownership epochs of an earlier one. */
     private long deletedVersion;
 
@@ -38,27 +45,24 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     @Override
     public ConsumerGroupReply apply(ByteString command, AppliedEntry entry) throws IOException {
         return ConsumerGroupReply.newBuilder()
-                .addAllResults(apply(ConsumerGroupCommand.parseFrom(command), entry.term(), entry.nowMs()))
+                .addAllResults(apply(ConsumerGroupCommand.parseFrom(command), entry))
                 .build();
     }
 
-    /**
-     * @param term Raft term in which the command was proposed
-     * @return one result per operation
-     */
-    List<ConsumerGroupResult> apply(ConsumerGroupCommand command, long term, long nowMs) {
+    /** @return one result per operation */
+    List<ConsumerGroupResult> apply(ConsumerGroupCommand command, AppliedEntry entry) {
         return command.getOperationsList().stream()
-                .map(operation -> apply(operation, term, nowMs))
+                .map(operation -> apply(operation, entry))
                 .toList();
     }
 
-    private ConsumerGroupResult apply(ConsumerGroupOperation operation, long term, long nowMs) {
+    private ConsumerGroupResult apply(ConsumerGroupOperation operation, AppliedEntry entry) {
         String name = operation.getGroup();
         ConsumerGroupResult.Builder result = ConsumerGroupResult.newBuilder();
         ConsumerGroupState state = states.get(name);
         if (operation.hasCreate()) {
             if (state == null) {
-                states.put(name, new ConsumerGroupState(name, operation.getCreate(), deletedVersion, nowMs));
+                states.put(name, new ConsumerGroupState(name, operation.getCreate(), deletedVersion, entry.nowMs()));
                 size = states.size();
                 dirty.add(name);
             }
@@ -72,13 +76,23 @@ public final class ConsumerGroupTable implements ReplicatedTable {
             case JOIN -> state.join(operation.getJoin(), result);
             case REPORT -> state.report(operation.getReport());
             case LEAVE -> {
-                if (operation.getLeave().getTerm() == 0 || operation.getLeave().getTerm() == term) {
+                if (operation.getLeave().getTerm() == 0 || operation.getLeave().getTerm() == entry.term()) {
                     state.leave(operation.getLeave());
                 }
             }
             case TOPICS -> state.topics(operation.getTopics());
             case ASSIGN -> state.assign(operation.getAssign());
-            case COMMIT -> state.commit(operation.getCommit(), result);
+            case COMMIT -> {
+                ConsumerGroupCommit commit = operation.getCommit();
+                if (!commit.hasTransaction() || joins(name, commit.getTransaction(), entry, result)) {
+                    state.commit(commit, result);
+                }
+            }
+            case STAGE -> {
+                if (joins(name, operation.getStage().getTransaction(), entry, result)) {
+                    state.stage(operation.getStage());
+                }
+            }
             case SEEK -> state.seek(operation.getSeek());
             case DELETE -> {
                 if (state.members().isEmpty()) {
@@ -92,6 +106,34 @@ public final class ConsumerGroupTable implements ReplicatedTable {
             default -> throw new IllegalArgumentException("the operation is from a newer Holdfast version");
         }
         return result.build();
+    }
+
+    private boolean joins(
+            String group, TransactionStamp transaction, AppliedEntry entry, ConsumerGroupResult.Builder result) {
+        if (!entry.transactions().join(transaction)) {
+            result.setTransactionEnded(true);
+            return false;
+        }
+        staging.put(transaction.getProducerId(), group);
+        return true;
+    }
+
+    @Override
+    public void transactionEnded(TransactionEnd end, AppliedEntry entry) {
+        for (String name : staging.removeAll(end.getProducerId())) {
+            ConsumerGroupState state = states.get(name);
+            if (state != null) {
+                state.end(end);
+                dirty.add(name);
+                noteStaged(state);
+            }
+        }
+    }
+
+    private void noteStaged(ConsumerGroupState state) {
+        for (Ownership partition : state.partitions()) {
+            partition.staged().forEach(offset -> staging.put(offset.getProducerId(), state.name()));
+        }
     }
 
     @Nullable
@@ -123,6 +165,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     static ConsumerGroupTable of(List<ConsumerGroupRow> rows) {
         ConsumerGroupTable table = new ConsumerGroupTable();
         rows.forEach(row -> table.states.put(row.getName(), ConsumerGroupState.of(row)));
+        table.states.values().forEach(table::noteStaged);
         table.size = table.states.size();
         return table;
     }

@@ -91,6 +91,11 @@ public final class ConsumerGroupViews {
             known.getDescriptionBuilder().setGroup(api(state));
             state.members().forEach(member -> known.getDescriptionBuilder().addMembers(api(state, member)));
             for (Ownership partition : state.partitions()) {
+                if (partition.hasStaged()) {
+                    known.addStagedBuilder()
+                            .setTopicId(partition.name().topicId())
+                            .setPartition(partition.name().partition());
+                }
                 SubscribedTopic topic = state.topics().get(partition.name().topicId());
                 if (topic != null) {
                     known.getDescriptionBuilder().addPartitions(api(state, topic, partition));

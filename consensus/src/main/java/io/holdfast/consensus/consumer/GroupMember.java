@@ -10,7 +10,7 @@ final class GroupMember {
     private String rack;
     private List<String> topics;
     private boolean away;
-    private boolean ignoresSplits;
+    private boolean takesAtOnce;
     private long viewVersion;
 
     GroupMember(String id, String instance, String rack, List<String> topics) {
@@ -23,7 +23,7 @@ final class GroupMember {
     static GroupMember of(ConsumerGroupMemberRow row) {
         GroupMember member = new GroupMember(row.getId(), row.getInstance(), row.getRack(), row.getTopicsList());
         member.away = row.getAway();
-        member.ignoresSplits = row.getIgnoresSplits();
+        member.takesAtOnce = row.getTakesAtOnce();
         member.viewVersion = row.getViewVersion();
         return member;
     }
@@ -35,7 +35,7 @@ final class GroupMember {
                 .setRack(rack)
                 .addAllTopics(topics)
                 .setAway(away)
-                .setIgnoresSplits(ignoresSplits)
+                .setTakesAtOnce(takesAtOnce)
                 .setViewVersion(viewVersion)
                 .build();
     }
@@ -96,12 +96,12 @@ final class GroupMember {
         viewVersion = version;
     }
 
-    /** Whether the member takes a partition that was split off before the group has read its parent. */
-    boolean ignoresSplits() {
-        return ignoresSplits;
+    /** Whether the member takes a partition without waiting for its parent, if it was split off, or for its staged offsets. */
+    boolean takesAtOnce() {
+        return takesAtOnce;
     }
 
-    void setIgnoresSplits(boolean ignores) {
-        ignoresSplits = ignores;
+    void setTakesAtOnce(boolean atOnce) {
+        takesAtOnce = atOnce;
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config settings for the group if this heartbeat creates it, including defaults
  * @param topicsMustExist whether to refuse names of topics that do not exist
- * @param ignoresSplits whether the member takes a partition that was split off before the group has read its parent
+ * @param takesAtOnce whether the member takes a partition without waiting for its parent or its staged offsets
  * @param receivedMs on the clock of {@link Sessions}
  * @param deadlineNanos time by which to answer even if nothing has changed
  */
@@ -33,7 +33,7 @@ record Heartbeat(
         HeartbeatRequest request,
         ConsumerGroupConfig config,
         boolean topicsMustExist,
-        boolean ignoresSplits,
+        boolean takesAtOnce,
         long receivedMs,
         long deadlineNanos) {
     static final int MEMBERS_MAX = 2000;
@@ -71,14 +71,14 @@ record Heartbeat(
         }
         if (member == null
                 || member.differs(request.getRack(), request.getTopicsList())
-                || (ignoresSplits && !member.ignoresSplits())) {
+                || (takesAtOnce && !member.takesAtOnce())) {
             checkTopics(topics);
             return operation
                     .setJoin(ConsumerGroupJoin.newBuilder()
                             .setMember(request.getMemberId())
                             .setInstance(request.getInstanceId())
                             .setRack(request.getRack())
-                            .setIgnoresSplits(ignoresSplits)
+                            .setTakesAtOnce(takesAtOnce)
                             .addAllTopics(request.getTopicsList()))
                     .build();
         }
@@ -143,6 +143,12 @@ record Heartbeat(
             }
         }
         return answer.build();
+    }
+
+    boolean hasNews(ConsumerGroupTable table) {
+        ConsumerGroupState state = table.state(request.getGroup());
+        GroupMember member = state == null ? null : state.member(request.getMemberId());
+        return state != null && member != null && isNews(state, member);
     }
 
     private boolean isNews(ConsumerGroupState state, GroupMember member) {

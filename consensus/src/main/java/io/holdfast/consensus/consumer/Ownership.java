@@ -1,12 +1,23 @@
 package io.holdfast.consensus.consumer;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.internal.v1.ConsumerGroupPartitionRow;
+import io.holdfast.internal.v1.OffsetRow;
+import io.holdfast.internal.v1.StagedOffset;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TransactionStamp;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The current owner of a partition, the intended owner ("target"), and the committed offset. If the owner must give up the partition, the
  * group records the version at which it asked for that. The owner keeps the partition until it confirms, in a heartbeat that has seen this
  * version, that it has released it. Part of the replicated {@link ConsumerGroupState}; not thread-safe.
+ *
+ * <p>An offset in a transaction is staged until the transaction ends. It keeps its place in the order of writes: the result of a commit is
+ * the same as if the offset had been committed when it was staged.
  */
 final class Ownership {
     static final int NO_LEADER_EPOCH = -1;
@@ -21,6 +32,8 @@ final class Ownership {
     private @Nullable Long committed;
     private String metadata = "";
     private int leaderEpoch = NO_LEADER_EPOCH;
+    /** At most one for each transaction, in the order in which they were written. */
+    private final List<StagedOffset> staged = new ArrayList<>();
 
     Ownership(PartitionName name) {
         this.name = name;
@@ -35,6 +48,7 @@ final class Ownership {
         one.committed = row.hasCommitted() ? row.getCommitted() : null;
         one.metadata = row.getMetadata();
         one.leaderEpoch = row.hasLeaderEpoch() ? row.getLeaderEpoch() : NO_LEADER_EPOCH;
+        one.staged.addAll(row.getStagedList());
         return one;
     }
 
@@ -45,7 +59,8 @@ final class Ownership {
                 .setOwner(owner == null ? "" : owner)
                 .setOwnershipEpoch(epoch)
                 .setLostVersion(lostVersion)
-                .setTarget(target == null ? "" : target);
+                .setTarget(target == null ? "" : target)
+.addAllStaged(staged);
         if (committed != null) {
             row.setCommitted(committed).setMetadata(metadata);
         }
@@ -134,20 +149,79 @@ final class Ownership {
     /** Commits an offset. A lower offset than the committed one has no effect, because commits can arrive out of order. */
     void commit(long offset, String withMetadata) {
         if (committed == null || offset >= committed) {
-            seek(offset, withMetadata, NO_LEADER_EPOCH);
+            set(offset, withMetadata, NO_LEADER_EPOCH);
         }
     }
 
-    /** Sets the committed offset, even if it is lower. */
+    /** Sets the committed offset, even if it is lower. Replaces the staged offsets. */
     void seek(long offset, String withMetadata, int withLeaderEpoch) {
+        staged.clear();
+        set(offset, withMetadata, withLeaderEpoch);
+    }
+
+    void forgetOffset() {
+        staged.clear();
+        set(null, "", NO_LEADER_EPOCH);
+    }
+
+    private void set(@Nullable Long offset, String withMetadata, int withLeaderEpoch) {
         leaderEpoch = withLeaderEpoch;
         committed = offset;
         metadata = withMetadata;
     }
 
-    void forgetOffset() {
-        leaderEpoch = NO_LEADER_EPOCH;
-        committed = null;
-        metadata = "";
+    // ---- transactions
+
+    List<StagedOffset> staged() {
+        return Collections.unmodifiableList(staged);
+    }
+
+    boolean hasStaged() {
+        return !staged.isEmpty();
+    }
+
+    /** @param inOrder whether the offset counts also if it is lower than an earlier one */
+    void stage(TransactionStamp transaction, OffsetRow offset, boolean inOrder) {
+        int own = indexOfStaged(transaction.getProducerId(), transaction.getNumber());
+        if (own >= 0) {
+            if (!inOrder && staged.get(own).getOffset().getOffset() > offset.getOffset()) {
+                return;
+            }
+            staged.remove(own);
+        }
+        staged.add(StagedOffset.newBuilder()
+                .setProducerId(transaction.getProducerId())
+                .setNumber(transaction.getNumber())
+                .setOffset(offset)
+                .setInOrder(inOrder)
+                .build());
+    }
+
+    /** Commits or drops the offset that a transaction has staged. Returns false if there is none. */
+    boolean end(TransactionEnd end) {
+        int own = indexOfStaged(end.getProducerId(), end.getNumber());
+        if (own < 0) {
+            return false;
+        }
+        StagedOffset ended = staged.remove(own);
+        if (!end.getCommit()) {
+            return true;
+        }
+        OffsetRow row = ended.getOffset();
+        if (!ended.getInOrder()) {
+            commit(row.getOffset(), row.getMetadata());
+            return true;
+        }
+        staged.subList(0, own).clear(); // these were written before it
+        set(row.getForget() ? null : row.getOffset(), row.getMetadata(), leaderEpoch(row));
+        return true;
+    }
+
+    private int indexOfStaged(long producerId, long number) {
+        return Iterables.indexOf(staged, one -> one.getProducerId() == producerId && one.getNumber() == number);
+    }
+
+    static int leaderEpoch(OffsetRow row) {
+        return row.hasLeaderEpoch() ? row.getLeaderEpoch() : NO_LEADER_EPOCH;
     }
 }

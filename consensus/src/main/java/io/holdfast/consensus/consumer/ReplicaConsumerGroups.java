@@ -59,13 +59,13 @@ public final class ReplicaConsumerGroups extends ReplicaLeadership implements Re
         return replica().ask(ConsumerGroupTable.TYPE, table -> Positions.of(table, topicIds));
     }
 
-    /** The groups without members. Does not activate the partition. */
+    /** The groups without members and staged offsets. Does not activate the partition. */
     public List<UnusedGroup> unused() {
         return replica()
                 .ask(
                         ConsumerGroupTable.TYPE,
                         table -> table.states().stream()
-                                .filter(state -> state.members().isEmpty())
+                                .filter(ConsumerGroupState::isUnused)
                                 .map(UnusedGroup::of)
                                 .toList());
     }

@@ -62,7 +62,7 @@ final class Subscriptions {
         List<GroupMember> subscribers = state.members().stream()
                 .filter(member -> member.subscribes(topic.name()))
                 .toList();
-        if (!subscribers.isEmpty() && subscribers.stream().allMatch(GroupMember::ignoresSplits)) {
+        if (!subscribers.isEmpty() && subscribers.stream().allMatch(GroupMember::takesAtOnce)) {
             return List.of();
         }
         List<Integer> waiting = new ArrayList<>();

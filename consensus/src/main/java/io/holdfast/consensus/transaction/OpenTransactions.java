@@ -1,5 +1,6 @@
 package io.holdfast.consensus.transaction;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
@@ -10,6 +11,7 @@ import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.state.StateTables.Update;
+import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,6 +131,12 @@ public final class OpenTransactions implements ReplicatedTable, Transactions {
             firstOffsets.remove(transaction.records.get(0).from());
         }
         return end.getCommit() ? List.of() : transaction.records;
+    }
+
+    /** The refusal of a command whose transaction could not {@link #join}. */
+    public static Refusal notOpen() {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, "begin a new transaction: this one has ended");
     }
 
     // ---- questions

@@ -22,8 +22,7 @@ class ConsumerGroupTableTest {
                 ConsumerGroupCommand.newBuilder()
                         .addOperations(operation.setGroup("g"))
                         .build(),
-                1,
-                0);
+                FakeShard.entry());
     }
 
     private static void createWithMember(ConsumerGroupTable table) {

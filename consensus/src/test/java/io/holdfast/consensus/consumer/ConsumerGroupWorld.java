@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.component.AppliedEntry;
+import io.holdfast.consensus.component.Stamps;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ConsumerGroupCommand;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.ConsumerGroupLeave;
@@ -14,6 +17,8 @@ import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupTopics;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.HeartbeatResponse;
@@ -28,6 +33,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** For {@link ConsumerGroupSimulationTest}: one group on a virtual clock. */
@@ -49,6 +56,7 @@ final class ConsumerGroupWorld implements TopicSource {
     private final List<Client> clients = new ArrayList<>();
     private final List<Runnable> network = new ArrayList<>();
     private final Subscriptions subscriptions = new Subscriptions(this);
+    private final OpenTransactions transactions = new OpenTransactions();
     private long nowMs;
     private long term = 1;
     private int names;
@@ -72,8 +80,22 @@ final class ConsumerGroupWorld implements TopicSource {
         /** In hand, and to be let go of. */
         final List<TopicPartition> dropping = new ArrayList<>();
 
+        /** Outlives the members: only {@link #endTransaction} ends it. */
+        TransactionStamp transaction = Stamps.of(clients.size() + 1, 1);
+
         Client(String instance) {
             this.instance = instance;
+        }
+
+        void endTransaction() {
+            TransactionEnd end = Stamps.end(transaction, random.nextBoolean());
+            transaction = Stamps.of(end.getProducerId(), end.getNumber() + 1);
+            transactions.end(end, nowMs);
+            table.transactionEnded(end, entry());
+            follower.transactionEnded(end, entry());
+            assertThat(rows(follower)).as("on the follower").isEqualTo(rows(table));
+            assertThat(partitions().flatMap(one -> one.staged().stream()))
+                    .noneMatch(staged -> staged.getProducerId() == end.getProducerId());
         }
 
         void join() {
@@ -157,9 +179,13 @@ final class ConsumerGroupWorld implements TopicSource {
                     && state.heldBy(id).stream()
                             .anyMatch(one -> one.name().equals(new PartitionName(topic.id(), partition.getPartition()))
                                     && one.epoch() == epoch);
+            ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder();
+            if (random.nextBoolean()) {
+                commit.setTransaction(transaction);
+            }
             ConsumerGroupResult result = apply(ConsumerGroupOperation.newBuilder()
                     .setGroup(GROUP)
-                    .setCommit(ConsumerGroupCommit.newBuilder()
+                    .setCommit(commit
                             .setMember(id)
                             .addOwnerships(OwnedPartition.newBuilder()
                                     .setTopicId(topic == null ? 0 : topic.id())
@@ -198,7 +224,7 @@ final class ConsumerGroupWorld implements TopicSource {
 
     void step() {
         Client client = clients.get(random.nextInt(clients.size()));
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(21)) {
             case 0, 1, 2, 3, 4, 5 -> deliver(random.nextInt(Math.max(1, network.size())));
             case 6, 7 -> nowMs += random.nextInt(120);
             case 8, 9, 10, 11 -> act(client);
@@ -206,6 +232,7 @@ final class ConsumerGroupWorld implements TopicSource {
             case 14, 15 -> client.commit();
             case 16 -> rare(client);
             case 17 -> duplicate();
+            case 18 -> client.endTransaction();
             default -> lead();
         }
         expireClients();
@@ -348,20 +375,32 @@ final class ConsumerGroupWorld implements TopicSource {
     private ConsumerGroupResult apply(ConsumerGroupOperation operation) {
         ConsumerGroupCommand command =
                 ConsumerGroupCommand.newBuilder().addOperations(operation).build();
-        ConsumerGroupResult result = table.apply(command, term, nowMs).get(0);
+        Map<PartitionName, Long> epochs = partitions().collect(Collectors.toMap(Ownership::name, Ownership::epoch));
+        ConsumerGroupResult result = table.apply(command, entry()).get(0);
+        assertThat(partitions().filter(one -> one.epoch() != epochs.getOrDefault(one.name(), 0L)))
+                .as("partitions that a member starts to read")
+                .noneMatch(Ownership::hasStaged);
         if (random.nextInt(10) == 0) { // it restarts
             follower = ConsumerGroupTable.of(rows(follower));
         }
-        assertThat(follower.apply(command, term, nowMs).get(0))
+        assertThat(follower.apply(command, entry()).get(0))
                 .as("on the follower")
                 .isEqualTo(result);
         assertThat(rows(follower)).as("on the follower").isEqualTo(rows(table));
         return result;
     }
 
+    private AppliedEntry entry() {
+        return new AppliedEntry(1, term, nowMs, 0, 0, transactions);
+    }
+
     private static List<ConsumerGroupRow> rows(ConsumerGroupTable of) {
         ConsumerGroupRow row = of.row(GROUP);
         return row == null ? List.of() : List.of(row);
+    }
+
+    private Stream<Ownership> partitions() {
+        return table.states().stream().flatMap(state -> state.partitions().stream());
     }
 
     // ---- what must hold
@@ -393,6 +432,7 @@ final class ConsumerGroupWorld implements TopicSource {
     void calm() {
         isCalm = true;
         network.clear();
+        clients.forEach(Client::endTransaction);
         for (int round = 0; round < 60; round++) {
             nowMs += SESSION_MS / 4;
             for (Client client : clients) {

@@ -5,7 +5,10 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.FakeEntries;
+import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.transaction.OpenTransactions;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.WriteOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicated state of consumer groups, without Raft: commands are applied at once, or when a test says so. */
 final class FakeShard implements GroupShard {
     final ConsumerGroupTable table = new ConsumerGroupTable();
+    final OpenTransactions transactions = new OpenTransactions();
     private final FakeEntries entries;
     boolean leads = true;
 
@@ -33,10 +37,24 @@ final class FakeShard implements GroupShard {
         entries = new FakeEntries(raft);
     }
 
+    /** An entry of a shard without transactions. */
+    static AppliedEntry entry() {
+        return entry(new OpenTransactions());
+    }
+
+    private static AppliedEntry entry(OpenTransactions transactions) {
+        return new AppliedEntry(1, 1, 0, 0, 0, transactions);
+    }
+
+    void end(TransactionStamp transaction, boolean commit) {
+        TransactionEnd end = Stamps.end(transaction, commit);
+        transactions.end(end, 0);
+        table.transactionEnded(end, entry(transactions));
+    }
+
     ByteString apply(ByteString command) {
         try {
-            return table.apply(command, new AppliedEntry(1, 1, 0, 0, 0, new OpenTransactions()))
-                    .toByteString();
+            return table.apply(command, entry(transactions)).toByteString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

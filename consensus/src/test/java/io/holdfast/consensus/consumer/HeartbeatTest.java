@@ -39,7 +39,7 @@ class HeartbeatTest {
         for (ConsumerGroupOperation needed = needs(member, true, "t");
                 needed != null;
                 needed = needs(member, true, "t")) {
-            table.apply(ConsumerGroupCommand.newBuilder().addOperations(needed).build(), 1, 0);
+            table.apply(ConsumerGroupCommand.newBuilder().addOperations(needed).build(), FakeShard.entry());
         }
     }
 
@@ -75,8 +75,7 @@ class HeartbeatTest {
                 ConsumerGroupCommand.newBuilder()
                         .addOperations(operation.setGroup("g"))
                         .build(),
-                1,
-                0);
+                FakeShard.entry());
     }
 
     private @Nullable HeartbeatResponse answer(String member) {

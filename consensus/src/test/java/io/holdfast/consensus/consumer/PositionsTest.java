@@ -111,7 +111,7 @@ class PositionsTest {
         for (ConsumerGroupOperation.Builder operation : operations) {
             command.addOperations(operation.setGroup("g"));
         }
-        table.apply(command.build(), 1, 0);
+        table.apply(command.build(), FakeShard.entry());
         return table;
     }
 }

@@ -89,7 +89,7 @@ class SubscriptionsTest {
         topics.partitions = 2;
         topics.parentOfLast = new TopicSource.Parent(0, 20);
         ConsumerGroupJoin.Builder join =
-                ConsumerGroupJoin.newBuilder().addTopics(OneTopic.NAME).setIgnoresSplits(true);
+                ConsumerGroupJoin.newBuilder().addTopics(OneTopic.NAME).setTakesAtOnce(true);
 
         state.join(join.setMember("other").build(), ConsumerGroupResult.newBuilder());
         follow();
