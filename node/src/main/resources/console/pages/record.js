@@ -47,12 +47,13 @@ export default function open(page) {
     ${stored ? html`<p class="lead">Written ${time(stored.appendTime)}</p>
       <label class="inline">Show as <select @change=${(event) => { form = event.target.value; page.draw(); }}>
         <option value="json">JSON</option><option value="text">text</option><option value="hex">bytes</option></select></label>
-      ${details(stored, form)}` : stored === null ? empty('The log does not have this record.', html`<p>It was deleted, compacted, or not written yet.</p>`) : nothing}
+      ${details(stored, form)}` : stored === null ? empty('The log does not have this record.', html`<p>It was deleted, compacted or aborted, or it is not written or committed yet.</p>`) : nothing}
     <h2>In queue groups</h2>
     ${answers === undefined ? html`<p class="loading">Loading…</p>`
     : answers.length === 0 ? empty('The topic has no queue group.') : answers.map((answer) => html`
       <section class="explanation">
-        <h3><a href="#/queues/${topic}/${answer.group}">${answer.group}</a> ${badge(words(answer.phase), TONES[answer.phase])}</h3>
+        <h3><a href="#/queues/${topic}/${answer.group}">${answer.group}</a> ${badge(words(answer.phase), TONES[answer.phase])}
+          ${answer.transactionalId ? badge(`held back by transaction ${answer.transactionalId}`, 'warn') : nothing}</h3>
         ${answer.explanation.map((line) => html`<p>${line}</p>`)}
       </section>`)}
     <h2>In consumer groups</h2>

@@ -71,7 +71,8 @@ public final class ExplainCommand implements Callable<Integer> {
                 + answer.phase().name().replace('_', ' ').toLowerCase(Locale.ROOT)
                 + (answer.deliveryCount() == 0
                         ? ""
-                        : ", delivered " + answer.deliveryCount() + " times, failed " + answer.failureCount()));
+                        : ", delivered " + answer.deliveryCount() + " times, failed " + answer.failureCount())
+                + (answer.transactionalId().isEmpty() ? "" : ", held back by transaction " + answer.transactionalId()));
         answer.explanation().forEach(line -> Output.line("  " + line));
     }
 }

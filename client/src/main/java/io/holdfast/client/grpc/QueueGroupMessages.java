@@ -175,7 +175,18 @@ public final class QueueGroupMessages {
                 response.getMember(),
                 CommonMessages.ifSet(response.hasRemaining(), response.getRemaining()),
                 response.getLastFailure(),
-                response.getExplanationList());
+                response.getExplanationList(),
+                hold(response),
+                response.getTransactionalId());
+    }
+
+    private static RecordExplanation.TransactionHold hold(ExplainRecordResponse response) {
+        return switch (response.getTransactionHold()) {
+            case TRANSACTION_HOLD_UNCOMMITTED -> RecordExplanation.TransactionHold.UNCOMMITTED;
+            case TRANSACTION_HOLD_BEHIND -> RecordExplanation.TransactionHold.BEHIND;
+            case TRANSACTION_HOLD_SETTLING -> RecordExplanation.TransactionHold.SETTLING;
+            default -> RecordExplanation.TransactionHold.NONE;
+        };
     }
 
     static RecordPhase fromProto(io.holdfast.v1.RecordPhase phase) {

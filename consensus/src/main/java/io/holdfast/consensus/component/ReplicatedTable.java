@@ -35,6 +35,9 @@ public interface ReplicatedTable {
     /** Called when the partition's log has a new start offset. */
     default void logTrimmed(long startOffset) {}
 
+    /** Called for each range of records that an abort has removed from the log, before {@link #transactionEnded}. */
+    default void recordsAborted(long fromOffset, long untilOffset) {}
+
     /**
      * Called when a transaction is committed or aborted, after the records of an aborted one were removed. An end can be repeated or late,
      * and the transaction may have written nothing here. A table therefore acts only on what it holds under this producer id and number.

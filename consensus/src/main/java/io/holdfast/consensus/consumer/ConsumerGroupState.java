@@ -422,7 +422,8 @@ final class ConsumerGroupState {
                 }
             }
         }
-        // Members would see a new version with each transaction. Without members, the version shows that the group is used.
+        // Members would see a new version with each transaction. Without members, the version shows that the group is
+        // used.
         if (grants || members.isEmpty()) {
             version++;
             grantFree();

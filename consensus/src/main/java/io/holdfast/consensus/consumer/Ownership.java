@@ -60,7 +60,7 @@ final class Ownership {
                 .setOwnershipEpoch(epoch)
                 .setLostVersion(lostVersion)
                 .setTarget(target == null ? "" : target)
-.addAllStaged(staged);
+                .addAllStaged(staged);
         if (committed != null) {
             row.setCommitted(committed).setMetadata(metadata);
         }

@@ -69,7 +69,8 @@ final class BatchApplier {
         }
         if (batch.hasRedriven()) {
             RedrivenLetter letter = batch.getRedriven();
-            return queues.redriveCopy(letter.getQueueGroupId(), letter.getNumber(), endOfLog)
+            return queues.redriveCopy(
+                            letter.getQueueGroupId(), letter.getNumber(), endOfLog, transactions.stableOffset(endOfLog))
                     ? appended(endOfLog, 0)
                     : refused(BatchResult.BATCH_RESULT_DUPLICATE_OFFSET_UNKNOWN, 0);
         }

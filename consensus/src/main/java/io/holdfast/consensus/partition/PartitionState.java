@@ -196,6 +196,7 @@ final class PartitionState {
                 log.remove(aborted);
             }
             for (TableType<?> type : PartitionComponents.TABLES) {
+                aborted.forEach(range -> table(type).recordsAborted(range.from(), range.until()));
                 table(type).transactionEnded(end, entry);
             }
         }

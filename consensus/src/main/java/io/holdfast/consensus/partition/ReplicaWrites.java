@@ -163,7 +163,10 @@ public final class ReplicaWrites {
      * is safe to repeat the call.
      */
     public CompletableFuture<Void> endTransaction(TransactionEnd end) {
-        return replica.component(ReplicaTransactions.class).end(end);
+        return replica.component(ReplicaTransactions.class)
+                .end(end)
+                // The end can release records and keys of queue groups without moving the stable offset.
+                .thenRun(replica.queues().coordinator()::wake);
     }
 
     /** Batches appends and component commands into Raft entries. */

@@ -73,10 +73,22 @@ final class Candidates {
                     new StatusRange(run.from(), run.to(), run.status().released()));
         }
         List<StatusRange> candidates = new ArrayList<>(again.values());
-        if (endOfLog > state.next() && state.runs().size() < RUNS_MAX) {
-            candidates.add(new StatusRange(state.next(), Math.min(endOfLog, state.next() + max), Status.UNTOUCHED));
-        }
+        addUntouched(state, max, endOfLog, candidates);
         return candidates;
+    }
+
+    private static void addUntouched(QueueState state, long max, long endOfLog, List<StatusRange> candidates) {
+        if (state.runs().size() >= RUNS_MAX) {
+            return;
+        }
+        long left = max;
+        for (StatusRange run : state.untouched(0, endOfLog)) {
+            if (left <= 0) {
+                return;
+            }
+            candidates.add(new StatusRange(run.from(), Math.min(run.to(), run.from() + left), run.status()));
+            left -= run.length();
+        }
     }
 
     /** Unsettled ranges up to the look-ahead limit. A range whose retry is due has the phase ready. */
@@ -95,10 +107,7 @@ final class Candidates {
                 count += run.length();
             }
         }
-        long fresh = Math.min(endOfLog, state.next() + LOOK_AHEAD_RECORDS - count);
-        if (fresh > state.next() && state.runs().size() < RUNS_MAX) {
-            candidates.add(new StatusRange(state.next(), fresh, Status.UNTOUCHED));
-        }
+        addUntouched(state, LOOK_AHEAD_RECORDS - count, endOfLog, candidates);
         return candidates;
     }
 

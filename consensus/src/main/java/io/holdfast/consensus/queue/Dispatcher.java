@@ -123,7 +123,7 @@ final class Dispatcher {
             return true; // the member must ask again, and then gets the error
         }
         long now = clock.nowMs();
-        long endOfLog = partition.highWatermark();
+        long endOfLog = partition.stableOffset();
         boolean worthALook = partition.ask(table -> {
             QueueState state = table.state(groupId);
             return state == null || state.hasReady(now, endOfLog);

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * Leases records in the same Raft entry that appends them, or in the next one. A member that finds no other records gets them one entry
  * earlier than if it were notified and then sent an acquire request. This is possible only if there is no choice between records, because
  * the new records do not exist yet when the entry is built. When the entry is applied, the state machine leases the planned offsets that
- * exist by then. Any thread.
+ * exist and are committed by then. Any thread.
  */
 final class EarlyLeases {
     /** Placeholder for a record that is released without being read. */
@@ -83,7 +83,7 @@ final class EarlyLeases {
         List<Acquire> unserved = entry.takeUnserved();
         List<Planned> plan = new ArrayList<>();
         List<Acquire> inVain = new ArrayList<>();
-        if (partition.entries().appendBytes() == 0) {
+        if (partition.entries().appendBytes() == 0 || partition.stableOffset() < partition.highWatermark()) {
             inVain.addAll(unserved);
         } else {
             Map<Long, Long> ends = new HashMap<>();
@@ -156,9 +156,16 @@ final class EarlyLeases {
                     RecordCache.Found found = hasRoom ? records.at(offset) : NOT_READ;
                     if (found != null) {
                         bytes += RecordCache.size(found.record());
-                        (hasRoom ? leased : tooMany)
-                                .add(QueueEntry.leased(offset, found, leaseMs, result.getLeaseId(), granted, false));
                     }
+                    // An offset without a record is released, so that the next selection settles it.
+                    (hasRoom && found != null ? leased : tooMany)
+                            .add(QueueEntry.leased(
+                                    offset,
+                                    found == null ? NOT_READ : found,
+                                    leaseMs,
+                                    result.getLeaseId(),
+                                    granted,
+                                    false));
                 }
             }
         } catch (Refusal e) { // the records cannot be read from disk

@@ -51,6 +51,11 @@ final class Explanation {
                             + state.floor() + ".")
                     .build();
         }
+        if (run == null && state.phase(offset) == RunPhase.RUN_PHASE_DONE) {
+            return answer.setPhase(RecordPhase.RECORD_PHASE_SETTLED)
+                    .addExplanation("The group passes over it: it was aborted, or redriven for another group.")
+                    .build();
+        }
         if (run == null) {
             answer.setPhase(RecordPhase.RECORD_PHASE_READY)
                     .addExplanation("It has not been delivered yet: " + (offset - state.next())

@@ -42,9 +42,8 @@ final class Peek {
                 }
             }
         }
-        long untouched = Math.max(terms.fromOffset(), state == null ? begin : state.next());
-        if (untouched < endOfLog && isWanted(Status.UNTOUCHED)) {
-            runs.add(new StatusRange(untouched, endOfLog, Status.UNTOUCHED));
+        if (isWanted(Status.UNTOUCHED)) {
+            runs.addAll(QueueState.orUnstarted(state, begin).untouched(terms.fromOffset(), endOfLog));
         }
         return runs;
     }

@@ -1,5 +1,8 @@
 package io.holdfast.consensus.queue;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.QueueRun;
 import io.holdfast.internal.v1.RunPhase;
@@ -8,9 +11,13 @@ import java.util.List;
 /**
  * How far a queue group is in one partition. All records below {@code floor} are settled. No record from {@code next} on was ever
  * delivered. The {@link StatusMap} has the status of each record in between. Replicated state, stored with checkpoints. Not thread-safe.
+ *
+ * <p>Gaps are offsets above {@code next} that the group never delivers, such as those of aborted records. They count as settled when {@code
+ * next} reaches them. Records before a gap may be uncommitted, so {@code next} cannot be raised to it.
  */
 final class Progress {
     private final StatusMap runs = new StatusMap();
+    private final RangeSet<Long> gaps = TreeRangeSet.create();
     private long floor;
     private long next;
 
@@ -30,8 +37,32 @@ final class Progress {
     void reach(long to) {
         if (to > next) {
             runs.set(next, to, Status.UNTOUCHED);
+            for (Range<Long> gap : gaps.subRangeSet(Range.closedOpen(next, to)).asRanges()) {
+                runs.set(gap.lowerEndpoint(), gap.upperEndpoint(), Status.DONE);
+            }
             next = to;
+            passGaps();
         }
+    }
+
+    /** Adds a gap. Ignores offsets below {@code next}. */
+    void addGap(long from, long to) {
+        gaps.add(Range.closedOpen(from, to));
+        passGaps();
+        raiseFloor();
+    }
+
+    /** Forgets the gaps below {@code next}, and raises it over a gap that starts there. */
+    private void passGaps() {
+        if (gaps.isEmpty()) {
+            return;
+        }
+        Range<Long> here = gaps.rangeContaining(next);
+        if (here != null) {
+            runs.set(next, here.upperEndpoint(), Status.DONE);
+            next = here.upperEndpoint();
+        }
+        gaps.remove(Range.lessThan(next));
     }
 
     /** Raises {@code floor} up to the first record that is not settled. */
@@ -56,6 +87,7 @@ final class Progress {
     /** Continues at this offset as if no record had been delivered. */
     void restart(long offset) {
         runs.clear();
+        gaps.clear();
         floor = offset;
         next = offset;
     }
@@ -65,6 +97,7 @@ final class Progress {
         runs.clear(floor, startOfLog);
         floor = startOfLog;
         next = Math.max(next, startOfLog);
+        passGaps();
         raiseFloor();
     }
 
@@ -87,8 +120,26 @@ final class Progress {
         return runs.within(from, to);
     }
 
+    /** The ranges in [from, to) that were never delivered and are no gaps. */
+    List<StatusRange> untouched(long from, long to) {
+        long start = Math.max(from, next);
+        if (start >= to) {
+            return List.of();
+        }
+        if (gaps.isEmpty()) {
+            return List.of(new StatusRange(start, to, Status.UNTOUCHED));
+        }
+        return gaps.complement().subRangeSet(Range.closedOpen(start, to)).asRanges().stream()
+                .map(range -> new StatusRange(range.lowerEndpoint(), range.upperEndpoint(), Status.UNTOUCHED))
+                .toList();
+    }
+
+    int gapCount() {
+        return gaps.asRanges().size();
+    }
+
     RunPhase phase(long offset) {
-        if (offset < floor) {
+        if (offset < floor || gaps.contains(offset)) {
             return RunPhase.RUN_PHASE_DONE;
         }
         StatusRange run = runs.at(offset);
@@ -105,11 +156,15 @@ final class Progress {
     /** Adds the state without the ranges, which have their own rows. */
     void addTo(QueueRow.Builder row) {
         row.setFloor(floor).setNext(next);
+        gaps.asRanges()
+                .forEach(
+                        gap -> row.addGapsBuilder().setFrom(gap.lowerEndpoint()).setTo(gap.upperEndpoint()));
     }
 
     void load(QueueRow row) {
         floor = row.getFloor();
         next = row.getNext();
+        row.getGapsList().forEach(gap -> gaps.add(Range.closedOpen(gap.getFrom(), gap.getTo())));
         for (QueueRun run : row.getRunsList()) {
             StatusRange range = StatusRange.of(run);
             set(range, range.status());

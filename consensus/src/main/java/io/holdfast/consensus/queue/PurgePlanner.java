@@ -45,9 +45,8 @@ final class PurgePlanner {
                 }
             }
         }
-        long untouched = state == null ? begin : state.next();
-        if (phases.isEmpty() && untouched < endOfLog) {
-            count(new StatusRange(untouched, endOfLog, Status.UNTOUCHED));
+        if (phases.isEmpty()) {
+            QueueState.orUnstarted(state, begin).untouched(0, endOfLog).forEach(this::count);
         }
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.internal.v1.QueueExpire;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueReply;
 import io.holdfast.internal.v1.QueueResult;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
@@ -161,13 +162,20 @@ public final class QueueCoordinator {
      * @return for each settlement the reason why it was refused, or empty if it was accepted; one request can contain both
      */
     public CompletableFuture<List<Optional<Throwable>>> settle(long groupId, List<LeaseSettlement> settlements) {
+        return settle(groupId, settlements, null);
+    }
+
+    /** @param transaction freezes the leases until it ends; all outcomes must then be accept. Null for none */
+    public CompletableFuture<List<Optional<Throwable>>> settle(
+            long groupId, List<LeaseSettlement> settlements, @Nullable TransactionStamp transaction) {
         QueuePolicy policy = policies.of(groupId);
         return policy == null
                 ? CompletableFuture.failedFuture(Dispatcher.noSuchGroup())
-                : Settlements.write(this, groupId, policy, settlements).thenApply(failures -> {
-                    rates.count(groupId, settlements, failures);
-                    return failures;
-                });
+                : Settlements.write(this, groupId, policy, settlements, transaction)
+                        .thenApply(failures -> {
+                            rates.count(groupId, settlements, failures);
+                            return failures;
+                        });
     }
 
     /** Reports on the state of groups and records. */
@@ -284,7 +292,7 @@ public final class QueueCoordinator {
         return QueueOperation.newBuilder().setGroupId(groupId);
     }
 
-    /** Notifies the members for which there are records now. Needed if the group's policy has changed. */
+    /** Notifies the members for which there are records now. Needed if the group's policy has changed, or a transaction has ended. */
     public void wake() {
         waiters.wake();
     }

@@ -45,7 +45,7 @@ final class QueueEntry {
         this.dispatcher = dispatcher;
         this.requests = requests;
         this.nowMs = nowMs;
-        endOfLog = partition.highWatermark();
+        endOfLog = partition.stableOffset();
         command = QueueCommand.newBuilder().setClockMs(nowMs);
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.consensus.Leadership;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.storage.log.LogSlice;
 import java.util.function.Function;
 
@@ -18,6 +19,7 @@ public interface QueuePartition extends Leadership {
     /** Asks the replicated state a short question, under the state lock. */
     <T> T ask(Function<QueueTable, T> question);
 
+    /** Reads committed records. */
     LogSlice read(long offset, long untilOffset, int bytesMax);
 
     /** Index of the last Raft entry that this replica has applied. */
@@ -27,9 +29,15 @@ public interface QueuePartition extends Leadership {
 
     long highWatermark();
 
+    /** The end of the log for queue groups: the first offset of the oldest open transaction, or the high watermark. */
+    long stableOffset();
+
+    /** Asks the open transactions a short question, under the state lock. */
+    <T> T askTransactions(Function<OpenTransactions, T> question);
+
     /** Offset of the first record appended at or after this time. The high watermark if there is none. */
     long offsetAt(long timeMs);
 
-    /** Runs {@code wake} once the record at this offset can be read. The callback must not block. */
+    /** Runs {@code wake} once the stable offset is above this offset. The callback must not block. */
     Runnable whenReadable(long offset, Runnable wake);
 }

@@ -16,6 +16,8 @@ import io.holdfast.internal.v1.QueueSettle;
 import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.Outcome;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one queue group in one partition, and its commands. Replicated state: only {@link QueueTable#apply} changes it, and the
@@ -28,12 +30,15 @@ import io.holdfast.v1.Outcome;
  */
 final class QueueState {
     static final String LEASE_RAN_OUT = "the lease ran out";
+    /** Most gaps that aborted records add. The group finds further ones when it reads the log. */
+    static final int GAPS_MAX = 1000;
 
     private final long groupId;
     private final Progress progress;
     private final LeaseHistory leases = new LeaseHistory();
     private final DeadLetters dead;
     private final Failures failures;
+    private final FrozenLeases frozen;
     private final Purges purges = new Purges();
 
     QueueState(long groupId, long startOffset, long firstDeadNumber) {
@@ -41,6 +46,12 @@ final class QueueState {
         progress = new Progress(startOffset);
         dead = new DeadLetters(firstDeadNumber);
         failures = new Failures(progress, dead);
+        frozen = new FrozenLeases(progress, leases);
+    }
+
+    /** For questions: the state of a group, or the one that it would have if it started at this offset. */
+    static QueueState orUnstarted(@Nullable QueueState state, long startOffset) {
+        return state != null ? state : new QueueState(0, startOffset, 0);
     }
 
     // ---- commands
@@ -96,14 +107,16 @@ final class QueueState {
         for (StatusRange run :
                 progress.within(settle.getRange().getFrom(), settle.getRange().getTo())) {
             leases.answer(done, run.from(), settle, progress, result);
-            if (run.status().phase() == RunPhase.RUN_PHASE_LEASED
-                    && run.status().leaseId() == settle.getLeaseId()) {
-                if (settle.getOutcome() != Outcome.OUTCOME_EXTEND) {
+            boolean endsLease = settle.getOutcome() != Outcome.OUTCOME_EXTEND;
+            if (!run.status().isLeasedAs(settle.getLeaseId())) {
+                leases.answer(run.from(), run.to(), settle, progress, result);
+            } else if (run.status().frozenBy() == null) {
+                if (endsLease) {
                     leases.ended(run, settle.getOutcome());
                 }
                 settle(run, settle, clockMs, entry, result);
-            } else {
-                leases.answer(run.from(), run.to(), settle, progress, result);
+            } else if (endsLease) {
+                FrozenLeases.refuse(run, result);
             }
             done = run.to();
         }
@@ -150,9 +163,7 @@ final class QueueState {
             for (StatusRange run :
                     progress.within(lease.getRange().getFrom(), lease.getRange().getTo())) {
                 Status status = run.status();
-                if (status.phase() == RunPhase.RUN_PHASE_LEASED
-                        && status.leaseId() == lease.getLeaseId()
-                        && status.dueMs() <= clockMs) {
+                if (status.isLeasedAs(lease.getLeaseId()) && status.leaseEndMs() <= clockMs) {
                     leases.ended(run, Outcome.OUTCOME_UNSPECIFIED);
                     failures.add(run, limit, 0, entry, LEASE_RAN_OUT);
                 }
@@ -247,6 +258,18 @@ final class QueueState {
         progress.raiseFloor();
     }
 
+    /** Passes over a record that was just appended, although earlier ones are not committed yet. */
+    void passOver(long offset) {
+        progress.addGap(offset, offset + 1);
+    }
+
+    /** Passes over the records of an aborted transaction, so that they hold neither the floor nor the counts. */
+    void aborted(long from, long to) {
+        if (progress.gapCount() < GAPS_MAX || from <= progress.next()) {
+            progress.addGap(from, to);
+        }
+    }
+
     /**
      * Settles all matching unsettled records, including leased ones. If a member accepts such a record later, that succeeds, because the
      * result is the same.
@@ -325,6 +348,15 @@ final class QueueState {
 
     StatusMap runs() {
         return progress.runs();
+    }
+
+    /** The ranges in [from, to) that the group has yet to deliver for the first time. They are not in {@link #runs}. */
+    List<StatusRange> untouched(long from, long to) {
+        return progress.untouched(from, to);
+    }
+
+    FrozenLeases frozen() {
+        return frozen;
     }
 
     DeadLetters dead() {

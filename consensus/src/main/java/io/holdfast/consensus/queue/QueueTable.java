@@ -13,6 +13,8 @@ import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueReply;
 import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.QueueRow;
+import io.holdfast.internal.v1.QueueSettle;
+import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,6 +60,7 @@ public final class QueueTable implements ReplicatedTable {
     private QueueResult apply(QueueOperation operation, AppliedEntry entry) {
         long startOfLog = entry.logStart();
         long endOfLog = entry.logEnd();
+        long stable = entry.stableOffset();
         long groupId = operation.getGroupId();
         QueueResult.Builder result = QueueResult.newBuilder();
         dirty.add(groupId);
@@ -73,8 +76,8 @@ public final class QueueTable implements ReplicatedTable {
             return result.setUnknownGroup(true).build();
         }
         switch (operation.getOperationCase()) {
-            case ACQUIRE -> state.acquire(operation.getAcquire(), clockMs, endOfLog, result);
-            case SETTLE -> state.settle(operation.getSettle(), clockMs, entry, result);
+            case ACQUIRE -> state.acquire(operation.getAcquire(), clockMs, stable, result);
+            case SETTLE -> settle(state, operation.getSettle(), entry, result);
             case EXPIRE -> state.expire(operation.getExpire(), clockMs, entry);
             case DEAD_MOVED -> state.deadMoved(operation.getDeadMoved().getBelowNumber());
             case DEAD_TARGET -> state.deadTarget(operation.getDeadTarget().getTopicId());
@@ -91,8 +94,8 @@ public final class QueueTable implements ReplicatedTable {
                 }
             }
             case DECIDE -> state.decide(operation.getDecide(), result);
-            case DISCARD -> state.discard(operation.getDiscard(), endOfLog);
-            case PURGE -> result.setPurged(state.purge(operation.getPurge(), endOfLog));
+            case DISCARD -> state.discard(operation.getDiscard(), stable);
+            case PURGE -> result.setPurged(state.purge(operation.getPurge(), stable));
             case CLOSE -> {
                 state.runs().clear();
                 closed.add(state);
@@ -103,12 +106,38 @@ public final class QueueTable implements ReplicatedTable {
         return result.build();
     }
 
+    private void settle(QueueState state, QueueSettle settle, AppliedEntry entry, QueueResult.Builder result) {
+        if (!settle.hasTransaction()) {
+            state.settle(settle, clockMs, entry, result);
+        } else if (entry.transactions().join(settle.getTransaction())) {
+            state.frozen().freeze(settle, result);
+        } else {
+            result.setTransactionEnded(true);
+        }
+    }
+
+    @Override
+    public void recordsAborted(long fromOffset, long untilOffset) {
+        states.values().forEach(state -> state.aborted(fromOffset, untilOffset));
+        dirty.addAll(states.keySet());
+    }
+
+    @Override
+    public void transactionEnded(TransactionEnd end, AppliedEntry entry) {
+        states.forEach((id, state) -> {
+            if (state.frozen().end(end)) {
+                dirty.add(id);
+            }
+        });
+    }
+
     /**
      * Redrives a dead letter as a copy that is appended at this offset. Only its own group gets the copy.
      *
+     * @param stableOffset of the log before the copy
      * @return false if the dead letter was already redriven, so that no copy may be appended
      */
-    public boolean redriveCopy(long groupId, long number, long offset) {
+    public boolean redriveCopy(long groupId, long number, long offset, long stableOffset) {
         QueueState state = states.get(groupId);
         if (state == null || !state.redriveCopy(number)) {
             return false;
@@ -118,7 +147,9 @@ public final class QueueTable implements ReplicatedTable {
                 .build();
         states.forEach((id, other) -> {
             dirty.add(id);
-            if (other != state) {
+            if (other != state && stableOffset < offset) {
+                other.passOver(offset);
+            } else if (other != state) {
                 other.discard(copy, offset + 1);
             }
         });

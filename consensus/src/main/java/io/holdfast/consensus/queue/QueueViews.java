@@ -54,7 +54,7 @@ public final class QueueViews {
     public io.holdfast.v1.QueuePartition counts(long groupId) {
         long now = clock.nowMs();
         long floor = floor(groupId);
-        return partition.ask(table -> describe(table.state(groupId), now, floor, partition.highWatermark())
+        return partition.ask(table -> describe(table.state(groupId), now, floor, partition.stableOffset())
                 .build());
     }
 
@@ -75,7 +75,7 @@ public final class QueueViews {
     public PeekedRecords peek(long groupId, PeekTerms terms) {
         Peek peek = new Peek(terms, records, clock.nowMs());
         long begin = floor(groupId);
-        return peek.read(partition.ask(table -> peek.runs(table.state(groupId), begin, partition.highWatermark())));
+        return peek.read(partition.ask(table -> peek.runs(table.state(groupId), begin, partition.stableOffset())));
     }
 
     /** What a purge would settle. The caller adds the partition number. */
@@ -83,7 +83,7 @@ public final class QueueViews {
         PurgePlanner planner = new PurgePlanner(phases, partition.appliedIndex());
         long begin = floor(groupId);
         partition.ask(table -> {
-            planner.count(table.state(groupId), begin, partition.highWatermark());
+            planner.count(table.state(groupId), begin, partition.stableOffset());
             return null;
         });
         return planner.read(records);
@@ -141,12 +141,17 @@ public final class QueueViews {
 
     /** Explains the state of a record in a group, the reason, and what will happen next. */
     public ExplainRecordResponse explain(long groupId, long offset) {
-        boolean isInLog = offset >= partition.startOffset() && offset < partition.highWatermark();
+        ExplainRecordResponse held = TransactionHolds.explain(partition, groupId, offset);
+        if (held != null) {
+            return held;
+        }
+        boolean isInLog = offset >= partition.startOffset() && offset < partition.stableOffset();
         RecordCache.Found found = isInLog ? records.at(offset) : null;
         if (isInLog && found == null && offset >= partition.startOffset()) {
             return ExplainRecordResponse.newBuilder()
                     .setPhase(RecordPhase.RECORD_PHASE_GONE)
-                    .addExplanation("A later record with the same key replaced it, and compaction removed it.")
+                    .addExplanation(
+                            "A later record with the same key replaced it, and compaction removed it. Or its transaction was aborted.")
                     .build();
         }
         long now = clock.nowMs();
@@ -174,16 +179,19 @@ public final class QueueViews {
         io.holdfast.v1.QueuePartition.Builder view =
                 io.holdfast.v1.QueuePartition.newBuilder().setEnd(endOfLog);
         if (state == null) {
-            return view.setFloor(begin).setNext(begin).setReady(endOfLog - begin);
+            return view.setFloor(begin).setNext(begin).setReady(Math.max(0, endOfLog - begin));
         }
         StatusMap runs = state.runs();
         long due = 0;
         for (StatusRange run : runs.waited(clockMs, Integer.MAX_VALUE)) {
             due += run.length();
         }
+        long untouched = state.untouched(0, endOfLog).stream()
+                .mapToLong(StatusRange::length)
+                .sum();
         view.setFloor(state.floor())
                 .setNext(state.next())
-                .setReady(runs.records(RunPhase.RUN_PHASE_READY) + due + Math.max(0, endOfLog - state.next()))
+                .setReady(runs.records(RunPhase.RUN_PHASE_READY) + due + untouched)
                 .setLeased(runs.records(RunPhase.RUN_PHASE_LEASED))
                 .setWaiting(runs.records(RunPhase.RUN_PHASE_WAITING) - due)
                 .setParked(runs.records(RunPhase.RUN_PHASE_PARKED))
@@ -199,7 +207,7 @@ public final class QueueViews {
     /** The first unsettled record with the same key as this one. It blocks this one. */
     private @Nullable Long earlierOfItsKey(long groupId, QueuePolicy policy, long offset) {
         RecordCache.Found found =
-                offset >= partition.startOffset() && offset < partition.highWatermark() ? records.at(offset) : null;
+                offset >= partition.startOffset() && offset < partition.stableOffset() ? records.at(offset) : null;
         byte[] key = found == null ? null : found.record().key();
         if (key == null) {
             return null;

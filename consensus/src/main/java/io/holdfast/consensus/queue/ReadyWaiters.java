@@ -160,7 +160,7 @@ final class ReadyWaiters {
             }
             watchingLog = true;
         }
-        partition.whenReadable(partition.highWatermark(), () -> {
+        partition.whenReadable(partition.stableOffset(), () -> {
             synchronized (this) {
                 watchingLog = false;
             }

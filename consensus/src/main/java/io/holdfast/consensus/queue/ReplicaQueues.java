@@ -6,6 +6,7 @@ import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.storage.log.LogSlice;
 import java.util.List;
@@ -69,7 +70,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
         CompletableFuture<List<LeasedRecord>> ready = new CompletableFuture<>();
         // Completes on the executor, because the thread that writes to the log must not run the member's next steps.
         Runnable stop = replica()
-                .whenReadable(replica().highWatermark(), () -> executor.execute(() -> ready.complete(List.of())));
+                .whenReadable(replica().stableOffset(), () -> executor.execute(() -> ready.complete(List.of())));
         ready.whenComplete((ok, failure) -> stop.run());
         return ready;
     }
@@ -113,7 +114,8 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
 
     @Override
     public LogSlice read(long offset, long untilOffset, int bytesMax) {
-        return replica().log().read(offset, untilOffset, bytesMax);
+        long until = Math.min(untilOffset, stableOffset());
+        return offset >= until ? LogSlice.empty(offset) : replica().log().read(offset, until, bytesMax);
     }
 
     @Override
@@ -129,6 +131,16 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     @Override
     public long highWatermark() {
         return replica().highWatermark();
+    }
+
+    @Override
+    public long stableOffset() {
+        return replica().stableOffset();
+    }
+
+    @Override
+    public <T> T askTransactions(Function<OpenTransactions, T> question) {
+        return replica().ask(OpenTransactions.TYPE, question::apply);
     }
 
     @Override

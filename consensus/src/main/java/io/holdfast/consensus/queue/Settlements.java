@@ -3,11 +3,13 @@ package io.holdfast.consensus.queue;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.QueueSettle;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.WriteOutcome;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the settlements of one member into operations. Adjacent equal settlements become one operation. The operations of a request can
@@ -32,7 +35,11 @@ final class Settlements {
 
     /** Completes with the reason why each settlement was refused, or empty if it was accepted. The future itself never fails. */
     static CompletableFuture<List<Optional<Throwable>>> write(
-            QueueCoordinator coordinator, long groupId, QueuePolicy policy, List<LeaseSettlement> settlements) {
+            QueueCoordinator coordinator,
+            long groupId,
+            QueuePolicy policy,
+            List<LeaseSettlement> settlements,
+            @Nullable TransactionStamp transaction) {
         List<CompletableFuture<List<Optional<Throwable>>>> parts = new ArrayList<>();
         for (int first = 0; first < settlements.size(); ) {
             int end = first + 1;
@@ -46,7 +53,9 @@ final class Settlements {
                     .setTo(start.getOffset() + count)
                     .build();
             parts.add(coordinator
-                    .change(table -> operation(table, groupId, policy, start, range), isPatient(policy, start))
+                    .change(
+                            table -> operation(table, groupId, policy, start, range, transaction),
+                            transaction == null && isPatient(policy, start))
                     .handle((result, failure) -> failure == null
                             ? answers(start.getLeaseId(), range, policy, result)
                             : Collections.nCopies(count, Optional.of(FutureFailures.of(failure)))));
@@ -60,11 +69,15 @@ final class Settlements {
     private static List<Optional<Throwable>> answers(
             long leaseId, OffsetRange range, QueuePolicy policy, QueueResult result) {
         int count = (int) (range.getTo() - range.getFrom());
+        if (result.getTransactionEnded()) {
+            return Collections.nCopies(count, Optional.of(OpenTransactions.notOpen()));
+        }
         List<Optional<Throwable>> answers = new ArrayList<>(Collections.nCopies(count, Optional.empty()));
         List<OffsetRange> lost = result.getUnknownGroup() ? List.of(range) : result.getLostList();
         fill(answers, range.getFrom(), lost, offset -> leaseLost(offset, leaseId));
         fill(answers, range.getFrom(), result.getUncertainList(), offset -> forgotten(offset, leaseId));
         fill(answers, range.getFrom(), result.getDoneList(), offset -> done(offset, leaseId));
+        fill(answers, range.getFrom(), result.getFrozenList(), offset -> frozen(offset, leaseId));
         fill(answers, range.getFrom(), result.getAtLimitList(), offset -> totalReached(offset, leaseId, policy));
         return answers;
     }
@@ -91,6 +104,13 @@ final class Settlements {
                 ErrorReason.ERROR_REASON_LEASE_LOST,
                 "continue with other records: offset " + offset
                         + " was already accepted, or purged by an operator, which ended lease " + leaseId);
+    }
+
+    private static Refusal frozen(long offset, long leaseId) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_LEASE_LOST,
+                "commit or abort the transaction that has accepted offset " + offset + ": lease " + leaseId
+                        + " takes no other settlement");
     }
 
     private static Refusal totalReached(long offset, long leaseId, QueuePolicy policy) {
@@ -131,7 +151,12 @@ final class Settlements {
     }
 
     private static QueueOperation operation(
-            QueueTable table, long groupId, QueuePolicy policy, LeaseSettlement settlement, OffsetRange range) {
+            QueueTable table,
+            long groupId,
+            QueuePolicy policy,
+            LeaseSettlement settlement,
+            OffsetRange range,
+            @Nullable TransactionStamp transaction) {
         String reason = settlement.getReason();
         QueueSettle.Builder settle = QueueSettle.newBuilder()
                 .setRange(range)
@@ -143,6 +168,9 @@ final class Settlements {
                 .setDiscardDead(policy.discardDead())
                 .setParkDead(policy.parksDead())
                 .setLeaseTotalMaxMs(policy.leaseTotalMaxMs());
+        if (transaction != null) {
+            settle.setTransaction(transaction);
+        }
         if (settlement.hasDelay()) {
             settle.setDelayMs(Durations.toMillis(settlement.getDelay()));
         } else if (settlement.getOutcome() == Outcome.OUTCOME_EXTEND) {

@@ -2,6 +2,7 @@ package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.RunPhase;
+import io.holdfast.internal.v1.TransactionStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the first and last failure; null if there are none
  * @param alone whether the record was leased to a member that held no other record here, and that has received no other since
  * @param leasedMs queue clock: start of the live lease; {@link #NO_TIME} if there is none or the time is unknown
+ * @param frozenBy the open transaction that has accepted the record; null if there is none
  */
 record Status(
         RunPhase phase,
@@ -25,7 +27,8 @@ record Status(
         int failed,
         @Nullable Failure failure,
         boolean alone,
-        long leasedMs) {
+        long leasedMs,
+        @Nullable Transaction frozenBy) {
     static final long NO_TIME = -1;
 
     /**
@@ -34,32 +37,54 @@ record Status(
      */
     record Failure(long firstMs, long lastMs, long lastIndex, String reason) {}
 
-    static final Status UNTOUCHED = new Status(RunPhase.RUN_PHASE_READY, 0, "", 0, 0, 0, null, false, NO_TIME);
-    static final Status DONE = new Status(RunPhase.RUN_PHASE_DONE, 0, "", 0, 0, 0, null, false, NO_TIME);
-    static final Status DEAD = new Status(RunPhase.RUN_PHASE_DEAD, 0, "", 0, 0, 0, null, false, NO_TIME);
+    /** Identifies a transaction. */
+    record Transaction(long producerId, long number) {
+        static Transaction of(TransactionStamp stamp) {
+            return new Transaction(stamp.getProducerId(), stamp.getNumber());
+        }
+    }
+
+    static final Status UNTOUCHED = new Status(RunPhase.RUN_PHASE_READY, 0, "", 0, 0, 0, null, false, NO_TIME, null);
+    static final Status DONE = new Status(RunPhase.RUN_PHASE_DONE, 0, "", 0, 0, 0, null, false, NO_TIME, null);
+    static final Status DEAD = new Status(RunPhase.RUN_PHASE_DEAD, 0, "", 0, 0, 0, null, false, NO_TIME, null);
 
     Status leased(long lease, String to, long nowMs, long untilMs) {
-        return new Status(RunPhase.RUN_PHASE_LEASED, lease, to, untilMs, delivered + 1, failed, failure, false, nowMs);
+        return new Status(
+                RunPhase.RUN_PHASE_LEASED, lease, to, untilMs, delivered + 1, failed, failure, false, nowMs, null);
     }
 
     /** @param isAlone whether the member has received no other record */
     Status byItself(boolean isAlone) {
-        return new Status(phase, leaseId, member, dueMs, delivered, failed, failure, isAlone, leasedMs);
+        return new Status(phase, leaseId, member, dueMs, delivered, failed, failure, isAlone, leasedMs, frozenBy);
     }
 
     /** @param sinceMs start of the lease */
     Status extended(long sinceMs, long untilMs) {
-        return new Status(phase, leaseId, member, untilMs, delivered, failed, failure, alone, sinceMs);
+        return new Status(phase, leaseId, member, untilMs, delivered, failed, failure, alone, sinceMs, null);
+    }
+
+    /** Still leased, until the transaction ends. */
+    Status frozen(Transaction by) {
+        return new Status(phase, leaseId, member, 0, delivered, failed, failure, alone, leasedMs, by);
+    }
+
+    /** Queue clock: when the live lease expires. */
+    long leaseEndMs() {
+        return frozenBy == null ? dueMs : Long.MAX_VALUE;
+    }
+
+    boolean isLeasedAs(long lease) {
+        return phase == RunPhase.RUN_PHASE_LEASED && leaseId == lease;
     }
 
     /** Ready again, without a new failure. */
     Status released() {
-        return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, failed, failure, false, NO_TIME);
+        return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, failed, failure, false, NO_TIME, null);
     }
 
     /** Ready again, with the number of failures reset to 0. */
     Status forgiven() {
-        return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, 0, failure, false, NO_TIME);
+        return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, 0, failure, false, NO_TIME, null);
     }
 
     /** Adds a failure. The record is then ready, or waits until {@code dueAtMs}. */
@@ -74,6 +99,7 @@ record Status(
                 failed + 1,
                 new Failure(first, entry.nowMs(), entry.index(), reason),
                 false,
-                NO_TIME);
+                NO_TIME,
+                null);
     }
 }

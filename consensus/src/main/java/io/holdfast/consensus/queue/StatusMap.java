@@ -130,7 +130,7 @@ final class StatusMap {
         switch (status.phase()) {
             case RUN_PHASE_READY -> ready.put(run.from(), run);
             case RUN_PHASE_LEASED -> {
-                leases.add(new Due(status.dueMs(), run.from()));
+                leases.add(new Due(status.leaseEndMs(), run.from()));
                 leasedBy.merge(status.member(), run.length(), Long::sum);
                 if (status.alone()) {
                     alone.put(status.member(), run);
@@ -149,7 +149,7 @@ final class StatusMap {
         switch (status.phase()) {
             case RUN_PHASE_READY -> ready.remove(run.from());
             case RUN_PHASE_LEASED -> {
-                leases.remove(new Due(status.dueMs(), run.from()));
+                leases.remove(new Due(status.leaseEndMs(), run.from()));
                 leasedBy.computeIfPresent(
                         status.member(), (member, count) -> count == run.length() ? null : count - run.length());
                 if (status.alone()) {
@@ -196,6 +196,11 @@ final class StatusMap {
     /** Leased ranges, in the order in which the leases end. */
     List<StatusRange> leased() {
         return due(leases, Long.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** Ranges whose lease a transaction has frozen, by offset. */
+    List<StatusRange> frozen() {
+        return due(leases.tailSet(new Due(Long.MAX_VALUE, 0), true), Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 
     /** Ready ranges, by offset. */

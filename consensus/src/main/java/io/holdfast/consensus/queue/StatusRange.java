@@ -23,6 +23,10 @@ record StatusRange(long from, long to, Status status) {
         if (status.leasedMs() != Status.NO_TIME) {
             row.setLeasedMs(status.leasedMs());
         }
+        Status.Transaction frozenBy = status.frozenBy();
+        if (frozenBy != null) {
+            row.setProducerId(frozenBy.producerId()).setTransactionNumber(frozenBy.number());
+        }
         Status.Failure failure = status.failure();
         if (failure != null) {
             row.setFirstFailureMs(failure.firstMs())
@@ -49,7 +53,10 @@ record StatusRange(long from, long to, Status status) {
                                 row.getLastFailureIndex(),
                                 row.getReason()),
                 row.getAlone(),
-                row.hasLeasedMs() ? row.getLeasedMs() : Status.NO_TIME);
+                row.hasLeasedMs() ? row.getLeasedMs() : Status.NO_TIME,
+                row.getTransactionNumber() == 0
+                        ? null
+                        : new Status.Transaction(row.getProducerId(), row.getTransactionNumber()));
         return new StatusRange(row.getRange().getFrom(), row.getRange().getTo(), status);
     }
 }

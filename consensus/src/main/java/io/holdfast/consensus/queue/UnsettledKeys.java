@@ -40,10 +40,7 @@ final class UnsettledKeys {
                 }
             }
         }
-        long untouched = state == null ? begin : state.next();
-        if (untouched < endOffset) {
-            runs.add(new StatusRange(untouched, endOffset, Status.UNTOUCHED));
-        }
+        runs.addAll(QueueState.orUnstarted(state, begin).untouched(0, endOffset));
     }
 
     private boolean holdsKey(RunPhase phase) {

@@ -135,8 +135,7 @@ public final class OpenTransactions implements ReplicatedTable, Transactions {
 
     /** The refusal of a command whose transaction could not {@link #join}. */
     public static Refusal notOpen() {
-        return Refusal.of(
-                ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, "begin a new transaction: this one has ended");
+        return Refusal.of(ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, "begin a new transaction: this one has ended");
     }
 
     // ---- questions
@@ -159,6 +158,15 @@ public final class OpenTransactions implements ReplicatedTable, Transactions {
                 .sorted(Comparator.comparing(
                         OpenTransaction::firstOffset, Comparator.nullsLast(Comparator.naturalOrder())))
                 .toList();
+    }
+
+    /** The open transaction that the record at this offset belongs to; null if there is none. */
+    public @Nullable TransactionStamp writerOf(long offset) {
+        return open.values().stream()
+                .filter(one -> one.records.stream().anyMatch(range -> range.from() <= offset && offset < range.until()))
+                .map(Open::stamp)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Number of open transactions. Any thread, at any time. */

@@ -185,8 +185,7 @@ final class ConsumerGroupWorld implements TopicSource {
             }
             ConsumerGroupResult result = apply(ConsumerGroupOperation.newBuilder()
                     .setGroup(GROUP)
-                    .setCommit(commit
-                            .setMember(id)
+                    .setCommit(commit.setMember(id)
                             .addOwnerships(OwnedPartition.newBuilder()
                                     .setTopicId(topic == null ? 0 : topic.id())
                                     .setPartition(partition.getPartition())

@@ -3,6 +3,7 @@ package io.holdfast.consensus.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ConsumerGroupAssign;
@@ -18,7 +19,6 @@ import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.HeartbeatResponse;
-import com.google.protobuf.util.Durations;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +37,8 @@ class StagedOffsetsTest {
     private static final TransactionStamp OTHER = Stamps.of(2, 1);
 
     private final FakeShard shard = new FakeShard();
-    private final ConsumerGroupCoordinator coordinator = new ConsumerGroupCoordinator(shard, new ConsumerGroupResources(new OneTopic(), Runnable::run, 10));
+    private final ConsumerGroupCoordinator coordinator =
+            new ConsumerGroupCoordinator(shard, new ConsumerGroupResources(new OneTopic(), Runnable::run, 10));
 
     @BeforeEach
     void createGroup() {
@@ -71,8 +72,10 @@ class StagedOffsetsTest {
         assertThat(stage("a", a, FIRST, 10)).isFalse();
         shard.end(FIRST, true);
 
-        assertThatThrownBy(() -> stage("b", b, FIRST, 10)).hasRootCauseMessage(OpenTransactions.notOpen().message());
-        assertThatThrownBy(() -> stage(FIRST, 10)).hasRootCauseMessage(OpenTransactions.notOpen().message());
+        assertThatThrownBy(() -> stage("b", b, FIRST, 10))
+                .hasRootCauseMessage(OpenTransactions.notOpen().message());
+        assertThatThrownBy(() -> stage(FIRST, 10))
+                .hasRootCauseMessage(OpenTransactions.notOpen().message());
         assertThat(committed()).isNull();
         assertThat(described().getStagedList()).isEmpty();
     }
@@ -100,7 +103,8 @@ class StagedOffsetsTest {
         long askedToRelease = state.version();
         coordinator.leave(GROUP, "b", false).join();
 
-        assertThat(heartbeat("a", askedToRelease, false, 0).join().getAssignedList()).isEmpty();
+        assertThat(heartbeat("a", askedToRelease, false, 0).join().getAssignedList())
+                .isEmpty();
         shard.end(FIRST, true);
         assertThat(start(heartbeat("a", askedToRelease, false, 0).join())).isEqualTo(10);
     }
@@ -119,7 +123,9 @@ class StagedOffsetsTest {
         coordinator.leave(GROUP, "a", false).join();
         join("b");
 
-        coordinator.seek(GROUP, ConsumerGroupSeek.newBuilder().addOffsets(row(3)).build()).join();
+        coordinator
+                .seek(GROUP, ConsumerGroupSeek.newBuilder().addOffsets(row(3)).build())
+                .join();
 
         assertThat(start(join("b"))).isEqualTo(3);
         shard.end(FIRST, true);
@@ -152,7 +158,8 @@ class StagedOffsetsTest {
         shard.end(FIRST, false);
 
         assertThat(shard.table.state(GROUP).partitions()).isEmpty();
-        assertThat(coordinator.expire(UnusedGroup.of(shard.table.state(GROUP))).join()).isTrue();
+        assertThat(coordinator.expire(UnusedGroup.of(shard.table.state(GROUP))).join())
+                .isTrue();
     }
 
     @Test
@@ -200,7 +207,12 @@ class StagedOffsetsTest {
     /** Without a member. */
     private void stage(TransactionStamp transaction, long offset) {
         coordinator
-                .stage(GROUP, ConsumerGroupStage.newBuilder().setTransaction(transaction).addOffsets(row(offset)).build())
+                .stage(
+                        GROUP,
+                        ConsumerGroupStage.newBuilder()
+                                .setTransaction(transaction)
+                                .addOffsets(row(offset))
+                                .build())
                 .join();
     }
 

@@ -8,12 +8,15 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.FakeEntries;
+import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueReply;
 import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.QueueRow;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** A partition whose log is a list of keys, one record each, and whose Raft is a queue that a test empties. */
 final class FakePartition implements QueuePartition {
     QueueTable table = new QueueTable();
+    final OpenTransactions transactions = new OpenTransactions();
     final List<String> keys = new ArrayList<>();
     final Deque<Runnable> proposed = new ArrayDeque<>();
     private final Deque<CompletableFuture<List<QueueResult>>> results = new ArrayDeque<>();
@@ -81,6 +85,21 @@ final class FakePartition implements QueuePartition {
         wakeWatchers();
     }
 
+    void append(TransactionStamp transaction, String... more) {
+        transactions.appended(transaction, keys.size(), more.length);
+        keys.addAll(List.of(more));
+    }
+
+    void end(TransactionStamp transaction, boolean commit) {
+        TransactionEnd end = Stamps.end(transaction, commit);
+        transactions.end(end, wallMs).forEach(range -> {
+            Collections.fill(keys.subList((int) range.from(), (int) range.until()), null);
+            table.recordsAborted(range.from(), range.until());
+        });
+        table.transactionEnded(end, nextEntry());
+        wakeWatchers();
+    }
+
     /** Proposes an entry of the appends that wait, and of the coordinator's command for it; false if it had none. */
     boolean proposeWaiting() {
         boolean hasCommand = entries.proposeWithAppends();
@@ -120,7 +139,7 @@ final class FakePartition implements QueuePartition {
     }
 
     AppliedEntry nextEntry() {
-        return new AppliedEntry(++appliedIndex, term, wallMs, 0, keys.size(), new OpenTransactions());
+        return new AppliedEntry(++appliedIndex, term, wallMs, 0, keys.size(), transactions);
     }
 
     /** What was proposed first is lost. */
@@ -211,10 +230,10 @@ final class FakePartition implements QueuePartition {
     @Override
     public LogSlice read(long from, long untilOffset, int bytesMax) {
         long offset = from;
-        while (offset < keys.size() && keys.get((int) offset) == null) {
+        while (offset < stableOffset() && keys.get((int) offset) == null) {
             offset++;
         }
-        if (offset >= keys.size()) {
+        if (offset >= stableOffset()) {
             return LogSlice.empty(offset);
         }
         String key = keys.get((int) offset);
@@ -242,13 +261,23 @@ final class FakePartition implements QueuePartition {
     }
 
     @Override
+    public long stableOffset() {
+        return transactions.stableOffset(keys.size());
+    }
+
+    @Override
+    public <T> T askTransactions(Function<OpenTransactions, T> question) {
+        return question.apply(transactions);
+    }
+
+    @Override
     public long offsetAt(long timeMs) {
         return Math.min(appendedLater, keys.size());
     }
 
     @Override
     public Runnable whenReadable(long offset, Runnable wake) {
-        if (keys.size() > offset) {
+        if (stableOffset() > offset) {
             wake.run();
         } else {
             watchers.add(wake);

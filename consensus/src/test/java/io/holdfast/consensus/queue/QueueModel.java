@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * A queue group in one partition as one would explain it: an object per record, looked at one by one. Slow and plain;
@@ -30,6 +31,9 @@ final class QueueModel {
         String member = "";
         long due;
         long since;
+        /** Producer whose open transaction has frozen the lease; 0 for none. */
+        long frozenBy;
+
         int delivered;
         int failed;
         long firstFailure;
@@ -83,6 +87,7 @@ final class QueueModel {
                     rec.member = acquire.getMember();
                     rec.due = clock + acquire.getLeaseMs();
                     rec.since = clock;
+                    rec.frozenBy = 0;
                     rec.delivered++;
                     granted.add(o);
                 }
@@ -100,7 +105,17 @@ final class QueueModel {
         for (long o = settle.getRange().getFrom(); o < settle.getRange().getTo(); o++) {
             Rec rec = at(o);
             if (!rec.phase.equals("LEASED") || rec.lease != settle.getLeaseId()) {
-                if (ended.get(List.of(o, settle.getLeaseId())) != settle.getOutcome()) {
+                if (settle.hasTransaction() || ended.get(List.of(o, settle.getLeaseId())) != settle.getOutcome()) {
+                    lost.add(o);
+                }
+                continue;
+            }
+            long producer = settle.getTransaction().getProducerId();
+            if (rec.frozenBy != 0 || producer != 0) {
+                if (rec.frozenBy == 0) {
+                    rec.frozenBy = producer;
+                    rec.due = Long.MAX_VALUE;
+                } else if (rec.frozenBy != producer && settle.getOutcome() != Outcome.OUTCOME_EXTEND) {
                     lost.add(o);
                 }
                 continue;
@@ -135,6 +150,19 @@ final class QueueModel {
             }
         }
         return lost;
+    }
+
+    void end(long producer, boolean commit) {
+        records.forEach((o, rec) -> {
+            if (rec.phase.equals("LEASED") && rec.frozenBy == producer) {
+                ended.put(List.of(o, rec.lease), commit ? Outcome.OUTCOME_ACCEPT : Outcome.OUTCOME_RELEASE);
+                rec.phase = commit ? "DONE" : "READY";
+            }
+        });
+    }
+
+    void aborted(long from, long to) {
+        LongStream.range(from, to).forEach(o -> touch(o).phase = "DONE");
     }
 
     boolean hasEnded(long offset, long lease) {

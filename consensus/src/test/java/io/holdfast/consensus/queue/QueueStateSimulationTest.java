@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.holdfast.consensus.component.AppliedEntry;
+import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.GrantedRange;
@@ -24,12 +25,16 @@ import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.QueueSettle;
 import io.holdfast.internal.v1.RunPhase;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.ParkedDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -59,7 +64,8 @@ class QueueStateSimulationTest {
         }
     }
 
-    private record Applied(QueueCommand command, long nowMs, long start, long end) {}
+    /** A change of a table, with the results of its operations. */
+    private interface Applied extends Function<QueueTable, List<QueueResult>> {}
 
     /** A replica, the rows that it stored last, and what it applied since. */
     private static final class Replica {
@@ -70,18 +76,7 @@ class QueueStateSimulationTest {
 
         List<QueueResult> apply(Applied applied) {
             since.add(applied);
-            return apply(table, applied);
-        }
-
-        private static List<QueueResult> apply(QueueTable to, Applied applied) {
-            if (applied.command == null) {
-                to.logTrimmed(applied.start);
-                return List.of();
-            }
-            return to.apply(
-                    applied.command,
-                    new AppliedEntry(
-                            applied.nowMs, 1, applied.nowMs, applied.start, applied.end, new OpenTransactions()));
+            return applied.apply(table);
         }
 
         void store() {
@@ -92,7 +87,7 @@ class QueueStateSimulationTest {
 
         void restart() {
             table = QueueTable.of(rowsClock, rows);
-            since.forEach(applied -> apply(table, applied));
+            since.forEach(applied -> applied.apply(table));
         }
     }
 
@@ -102,6 +97,7 @@ class QueueStateSimulationTest {
         private final List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
         private final QueueModel model;
         private final TreeMap<Long, Long> deadOffsets = new TreeMap<>();
+        private final TransactionStamp[] open = {Stamps.of(1, 1), Stamps.of(2, 1)};
         private long start;
         private long end = 20;
         private long clock;
@@ -144,9 +140,39 @@ class QueueStateSimulationTest {
                     .addOperations(operation)
                     .build();
             List<QueueResult> results = new ArrayList<>();
-            replicas.forEach(replica -> results.addAll(replica.apply(new Applied(command, now, start, end))));
+            AppliedEntry entry = entry();
+            replicas.forEach(replica -> results.addAll(replica.apply(table -> table.apply(command, entry))));
             assertThat(results).as("seed " + seed).allMatch(results.get(0)::equals);
             return results.get(0);
+        }
+
+        private AppliedEntry entry() {
+            return new AppliedEntry(now, 1, now, start, end, new OpenTransactions());
+        }
+
+        private void change(Consumer<QueueTable> change) {
+            replicas.forEach(replica -> replica.apply(table -> {
+                change.accept(table);
+                return List.of();
+            }));
+        }
+
+        /** An aborted transaction may have written the last records of the log. */
+        private Supplier<String> endTransaction() {
+            int which = random.nextInt(open.length);
+            TransactionEnd ended = Stamps.end(open[which], random.nextBoolean());
+            open[which] = Stamps.of(ended.getProducerId(), ended.getNumber() + 1);
+            long from = end;
+            long to = ended.getCommit() ? from : from + random.nextInt(4);
+            end = to;
+            if (from < to) {
+                change(table -> table.recordsAborted(from, to));
+                model.aborted(from, to);
+            }
+            AppliedEntry entry = entry();
+            change(table -> table.transactionEnded(ended, entry));
+            model.end(ended.getProducerId(), ended.getCommit());
+            return () -> "end " + ended;
         }
 
         /** Returns what was done, for a failure to tell. */
@@ -154,7 +180,10 @@ class QueueStateSimulationTest {
             end += random.nextInt(4) == 0 ? random.nextInt(5) : 0;
             clock += random.nextInt(30);
             now += random.nextInt(30);
-            switch (random.nextInt(16)) {
+            switch (random.nextInt(18)) {
+                case 16 -> {
+                    return endTransaction();
+                }
                 case 0, 1, 2, 3 -> {
                     QueueAcquire.Builder acquire = QueueAcquire.newBuilder()
                             .setMember("m" + random.nextInt(3))
@@ -172,10 +201,10 @@ class QueueStateSimulationTest {
                     });
                     return () -> "acquire " + acquire;
                 }
-                case 4, 5, 6, 7, 8 -> {
+                case 4, 5, 6, 7, 8, 17 -> {
                     OffsetRange range = anyRange(4);
                     long lease = model.at(range.getFrom()).lease + (random.nextInt(8) == 0 ? 1 : 0);
-                    QueueSettle settle = QueueSettle.newBuilder()
+                    QueueSettle.Builder some = QueueSettle.newBuilder()
                             .setRange(range)
                             .setLeaseId(lease)
                             .setOutcome(Outcome.forNumber(1 + random.nextInt(5)))
@@ -184,8 +213,11 @@ class QueueStateSimulationTest {
                             .setFailuresMax(1 + random.nextInt(4))
                             .setDiscardDead(random.nextInt(6) == 0)
                             .setParkDead(random.nextInt(4) == 0)
-                            .setLeaseTotalMaxMs(random.nextInt(3) * 60L)
-                            .build();
+                            .setLeaseTotalMaxMs(random.nextInt(3) * 60L);
+                    if (random.nextInt(5) == 0) {
+                        some.setOutcome(Outcome.OUTCOME_ACCEPT).setTransaction(open[random.nextInt(open.length)]);
+                    }
+                    QueueSettle settle = some.build();
                     QueueResult result = apply(operation().setSettle(settle));
                     assertThat(offsets(result.getLostList())).as("seed " + seed).isEqualTo(model.settle(settle, now));
                     assertThat(offsets(result.getUncertainList()))
@@ -275,7 +307,8 @@ class QueueStateSimulationTest {
                 return () -> "seek " + to;
             }
             start += random.nextInt((int) Math.min(8, end - start) + 1);
-            replicas.forEach(replica -> replica.apply(new Applied(null, 0, start, 0)));
+            long trimmed = start;
+            change(table -> table.logTrimmed(trimmed));
             model.trimmed(start);
             return () -> "trim " + start;
         }
@@ -322,7 +355,7 @@ class QueueStateSimulationTest {
                     leased++;
                     assertThat(run).as(when).isNotNull();
                     assertThat(run.status().leaseId()).as(when).isEqualTo(rec.lease);
-                    assertThat(run.status().dueMs()).as(when).isEqualTo(rec.due);
+                    assertThat(run.status().leaseEndMs()).as(when).isEqualTo(rec.due);
                     assertThat(run.status().member()).as(when).isEqualTo(rec.member);
                 }
                 ready += o < end && rec.phase.equals("READY") ? 1 : 0;
@@ -334,7 +367,10 @@ class QueueStateSimulationTest {
                     .as(when)
                     .isEqualTo(leased)
                     .isEqualTo(runs.records(io.holdfast.internal.v1.RunPhase.RUN_PHASE_LEASED));
-            assertThat(runs.records(io.holdfast.internal.v1.RunPhase.RUN_PHASE_READY) + Math.max(0, end - state.next()))
+            assertThat(runs.records(io.holdfast.internal.v1.RunPhase.RUN_PHASE_READY)
+                            + state.untouched(0, end).stream()
+                                    .mapToLong(StatusRange::length)
+                                    .sum())
                     .as(when)
                     .isEqualTo(ready);
             assertThat(state.dead().oldest(Integer.MAX_VALUE)).as(when).isEqualTo(model.pending());

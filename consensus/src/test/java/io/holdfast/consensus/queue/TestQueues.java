@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import io.holdfast.consensus.ManualTimer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.LeaseSettlement;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
@@ -92,6 +93,11 @@ final class TestQueues implements QueuePolicies {
     }
 
     CompletableFuture<List<Optional<Throwable>>> settle(Outcome outcome, List<LeasedRecord> records) {
+        return settle(outcome, records, null);
+    }
+
+    CompletableFuture<List<Optional<Throwable>>> settle(
+            Outcome outcome, List<LeasedRecord> records, @Nullable TransactionStamp transaction) {
         return coordinator.settle(
                 GROUP,
                 records.stream()
@@ -100,6 +106,7 @@ final class TestQueues implements QueuePolicies {
                                 .setLeaseId(record.leaseId())
                                 .setOutcome(outcome)
                                 .build())
-                        .toList());
+                        .toList(),
+                transaction);
     }
 }
