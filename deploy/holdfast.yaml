@@ -144,6 +144,15 @@ groups:
   # expire only in a shard that has reached 80% of per-shard.
   idle-expiry: 0s
 
+transactions:
+  # The longest timeout that a producer can choose. An open transaction holds the readers of its partitions back for so long.
+  timeout-max: 15m
+  # Number of transactional ids in each of their 8 shards. A full shard removes ids that were unused for timeout-max, and
+  # refuses new ones if there are none.
+  ids-per-shard: 10000
+  # Opening a new id removes ids that were unused for this time.
+  idle-expiry: 168h
+
 producers:
   # A partition forgets an idempotent producer that has sent no batch for this time. The second time is for producers with
   # a name.

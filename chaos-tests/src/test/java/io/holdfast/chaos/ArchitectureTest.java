@@ -325,6 +325,7 @@ class ArchitectureTest {
                 "schedule",
                 "admin",
                 "log",
+                "transaction",
                 "security",
                 "server",
                 "request",

@@ -22,6 +22,8 @@ import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.schedule.ScheduleServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
+import io.holdfast.node.transaction.TransactionGate;
+import io.holdfast.node.transaction.TransactionServices;
 import java.io.IOException;
 
 /** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
@@ -50,7 +52,9 @@ final class NodeServices {
                                 .around(operations.remembering(base.server))),
                 threads.requests,
                 threads.timer);
-        log = new LogServices(node, base.disk::isNearlyFull);
+        TransactionGate transactions =
+                steps.started("transactions", new TransactionServices(node)).gate();
+        log = new LogServices(node, transactions, base.disk::isNearlyFull);
         AdminServices.add(node, log.appends(), groups.metadata, base.channels, base.disk);
         UserOperations.add(node);
         ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);

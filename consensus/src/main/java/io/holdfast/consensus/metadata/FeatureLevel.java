@@ -24,6 +24,9 @@ public final class FeatureLevel {
     /** The highest level that this version supports. */
     public static final int KNOWN = 2;
 
+    /** The level that transactions need. */
+    public static final int TRANSACTIONS = 2;
+
     private FeatureLevel() {}
 
     /**

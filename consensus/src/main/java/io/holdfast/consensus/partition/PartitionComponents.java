@@ -20,6 +20,7 @@ import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.schedule.ScheduledRecord;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.consensus.transaction.ReplicaTransactions;
+import io.holdfast.consensus.transaction.coordinator.TransactionTable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,7 +40,8 @@ public record PartitionComponents(
             ConsumerGroupTable.TYPE,
             ScheduleTable.TYPE,
             DedupTable.TYPE,
-            OpenTransactions.TYPE);
+            OpenTransactions.TYPE,
+            TransactionTable.TYPE);
 
     List<ReplicaComponent> of(PartitionReplica replica) {
         return List.<ReplicaComponent>of(

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -142,8 +143,13 @@ public final class OpenTransactions implements ReplicatedTable, Transactions {
 
     @Override
     public boolean hasOpen(long producerId) {
-        Key first = open.ceilingKey(new Key(producerId, Long.MIN_VALUE));
-        return first != null && first.producerId == producerId;
+        return stampOf(producerId) != null;
+    }
+
+    /** The open transaction of a producer; null if it has none here. */
+    public @Nullable TransactionStamp stampOf(long producerId) {
+        Map.Entry<Key, Open> last = open.floorEntry(new Key(producerId, Long.MAX_VALUE));
+        return last != null && last.getKey().producerId == producerId ? last.getValue().stamp : null;
     }
 
     @Override

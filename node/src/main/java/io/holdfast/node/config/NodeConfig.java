@@ -63,6 +63,7 @@ public record NodeConfig(
         long compactionBytesPerSecond,
         Limits limits,
         ProducerLimits producers,
+        TransactionLimits transactions,
         Security security,
         Duration shutdownTimeout,
         Map<Setting, String> values) {
@@ -197,6 +198,7 @@ public record NodeConfig(
                         read.duration(Setting.PRODUCERS_IDLE_EXPIRY),
                         read.duration(Setting.PRODUCERS_NAMED_IDLE_EXPIRY),
                         read.integer(Setting.PRODUCERS_PER_PARTITION, 1, Integer.MAX_VALUE)),
+                TransactionLimits.of(read),
                 security(read, bindHost.isEmpty() ? host : bindHost),
                 read.duration(Setting.SHUTDOWN_TIMEOUT),
                 Map.copyOf(values));

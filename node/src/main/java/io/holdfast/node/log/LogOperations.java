@@ -15,6 +15,7 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.StreamOperation;
+import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.DescribeProducerRequest;
 import io.holdfast.v1.DescribeProducerResponse;
@@ -41,16 +42,16 @@ public final class LogOperations {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final NodeContext node;
-    private final BatchPublisher publisher;
+    private final TransactionalBatches publisher;
     private final RecordPublisher records;
     private final Reads reads;
     private final IntactReplicas intact;
     private final ProducerIds producerIds;
 
-    LogOperations(NodeContext node, AppendValidator appends, Reads reads) {
+    LogOperations(NodeContext node, AppendValidator appends, Reads reads, TransactionGate transactions) {
         this.node = node;
         this.intact = new IntactReplicas(node);
-        this.publisher = new BatchPublisher(node.state(), appends);
+        this.publisher = new TransactionalBatches(node.state(), appends, transactions);
         this.records = new RecordPublisher(node, appends, publisher);
         this.reads = reads;
         this.producerIds =

@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.transaction.TransactionGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -14,11 +15,11 @@ public final class LogServices {
     private final LogOperations operations;
 
     /** @param isDiskFull whether the node must refuse new records */
-    public LogServices(NodeContext node, BooleanSupplier isDiskFull) {
+    public LogServices(NodeContext node, TransactionGate transactions, BooleanSupplier isDiskFull) {
         appends = new AppendValidator(node.state(), node.config().limits(), node.metrics(), isDiskFull);
         reads = new Reads(
                 node.state(), node.headers(), node.config().limits(), node.metrics(), node.executor(), node.timer());
-        operations = new LogOperations(node, appends, reads);
+        operations = new LogOperations(node, appends, reads, transactions);
         node.api().add(operations.service());
         node.api().add(new BackupOperations(node, appends).service());
     }

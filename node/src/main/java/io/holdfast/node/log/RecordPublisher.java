@@ -25,6 +25,7 @@ import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TopicPartition;
+import io.holdfast.v1.TransactionRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +47,10 @@ final class RecordPublisher {
 
     private final NodeContext node;
     private final AppendValidator appends;
-    private final BatchPublisher publisher;
+    private final TransactionalBatches publisher;
     private final ProducerAccess producers;
 
-    RecordPublisher(NodeContext node, AppendValidator appends, BatchPublisher publisher) {
+    RecordPublisher(NodeContext node, AppendValidator appends, TransactionalBatches publisher) {
         this.node = node;
         this.appends = appends;
         this.publisher = publisher;
@@ -179,6 +180,10 @@ final class RecordPublisher {
         if (terms.expectedOffset() != null && records.stream().anyMatch(Record::hasDeliverAt)) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
+        TransactionRef transaction = request.hasTransaction() ? request.getTransaction() : null;
+        if (transaction != null && records.stream().anyMatch(Record::hasDeliverAt)) {
+            throw TransactionalBatches.scheduled();
+        }
         List<CompletableFuture<PublishResponse>> parts = new ArrayList<>();
         int from = 0;
         while (from < records.size()) {
@@ -190,7 +195,7 @@ final class RecordPublisher {
             List<LogRecord> part = logRecords.subList(from, until);
             boolean scheduled = records.get(from).hasDeliverAt();
             CompletableFuture<PublishResponse> answer =
-                    store(group, part, scheduled, BatchPublisher.plus(sequence, from), terms);
+                    store(context, transaction, group, part, scheduled, BatchPublisher.plus(sequence, from), terms);
             parts.add(
                     records.size() == part.size()
                             ? answer
@@ -219,14 +224,20 @@ final class RecordPublisher {
     }
 
     private CompletableFuture<PublishResponse> store(
-            GroupId group, List<LogRecord> records, boolean scheduled, @Nullable Sequence sequence, Terms terms) {
+            RequestContext context,
+            @Nullable TransactionRef transaction,
+            GroupId group,
+            List<LogRecord> records,
+            boolean scheduled,
+            @Nullable Sequence sequence,
+            Terms terms) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
         if (sequence != null) {
             builder.producer(sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence());
         }
         records.forEach(builder::add);
         return publisher
-                .take(group, builder.build(), sequence, terms, scheduled)
+                .take(context, transaction, group, builder.build(), sequence, terms, scheduled)
                 .thenApply(taken -> {
                     List<PublishResult> singles = taken.singles();
                     return response(

@@ -26,10 +26,10 @@ import java.util.concurrent.CompletableFuture;
 final class StreamedBatches {
     private final RequestContext context;
     private final NodeContext node;
-    private final BatchPublisher publisher;
+    private final TransactionalBatches publisher;
     private final ProducerAccess producers;
 
-    StreamedBatches(RequestContext context, NodeContext node, BatchPublisher publisher) {
+    StreamedBatches(RequestContext context, NodeContext node, TransactionalBatches publisher) {
         this.context = context;
         this.node = node;
         this.publisher = publisher;
@@ -66,7 +66,14 @@ final class StreamedBatches {
                 .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
                 .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
         return publisher
-                .take(group, batch, sequence, terms, request.getScheduled())
+                .take(
+                        context,
+                        request.hasTransaction() ? request.getTransaction() : null,
+                        group,
+                        batch,
+                        sequence,
+                        terms,
+                        request.getScheduled())
                 .thenApply(taken -> stored(group, taken.checkedWhole()));
     }
 

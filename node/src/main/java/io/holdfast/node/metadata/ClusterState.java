@@ -354,10 +354,15 @@ public final class ClusterState {
 
     /** @throws Refusal if the group's topic was deleted, even if another one has its name now */
     public void checkNotDeleted(GroupId group) {
-        MetadataImage known = image;
-        if (group.topicId() > 0 && group.topicId() < known.nextTopicId() && known.topic(group.topicId()) == null) {
+        if (isDeleted(group)) {
             throw deleted("the one with id " + group.topicId());
         }
+    }
+
+    /** Whether the topic of a partition was deleted. False if this node has not heard of the topic yet. */
+    public boolean isDeleted(GroupId group) {
+        MetadataImage known = image;
+        return group.topicId() > 0 && group.topicId() < known.nextTopicId() && known.topic(group.topicId()) == null;
     }
 
     private static Refusal deleted(String which) {

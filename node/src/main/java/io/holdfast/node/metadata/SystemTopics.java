@@ -5,6 +5,9 @@ public final class SystemTopics {
     /** Each partition is a shard: it stores the consumer groups whose names hash to it. */
     public static final String CONSUMER_GROUPS = "__consumer-groups";
 
+    /** The same for transactional ids. */
+    public static final String TRANSACTIONS = "__holdfast-transactions";
+
     /** For system topics of later versions. Users have others that begin with two underscores, as programs for Kafka create them. */
     private static final String RESERVED = "__holdfast";
 

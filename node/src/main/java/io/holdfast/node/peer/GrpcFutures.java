@@ -19,9 +19,14 @@ public final class GrpcFutures {
      * being served, even if other callers wait for the answer.
      */
     public static <T> CompletableFuture<T> detached(Supplier<ListenableFuture<T>> call) {
+        return outsideRequest(() -> future(call.get()));
+    }
+
+    /** As {@link #detached}, for work that may make several calls. */
+    public static <T> CompletableFuture<T> outsideRequest(Supplier<CompletableFuture<T>> work) {
         Context before = Context.ROOT.attach();
         try {
-            return future(call.get());
+            return work.get();
         } finally {
             Context.ROOT.detach(before);
         }

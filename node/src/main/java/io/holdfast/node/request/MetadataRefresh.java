@@ -13,6 +13,7 @@ import io.holdfast.v1.ListPermissionsRequest;
 import io.holdfast.v1.ListQueueGroupsRequest;
 import io.holdfast.v1.ListScheduledRequest;
 import io.holdfast.v1.ListTopicsRequest;
+import io.holdfast.v1.ListTransactionsRequest;
 import io.holdfast.v1.ListUsersRequest;
 import io.holdfast.v1.PlanQueueGroupPurgeRequest;
 import io.holdfast.v1.SeekConsumerGroupRequest;
@@ -52,6 +53,7 @@ public final class MetadataRefresh {
             ListPermissionsRequest.class,
             ListQueueGroupsRequest.class,
             ListTopicsRequest.class,
+            ListTransactionsRequest.class,
             ListUsersRequest.class);
 
     private final ClusterState state;
@@ -129,6 +131,7 @@ public final class MetadataRefresh {
                             ERROR_REASON_PARTITION_NOT_FOUND,
                             ERROR_REASON_GROUP_NOT_FOUND,
                             ERROR_REASON_USER_NOT_FOUND,
+                            ERROR_REASON_TRANSACTION_NOT_FOUND,
                             ERROR_REASON_NODE_NOT_FOUND -> true;
                     default -> false;
                 };

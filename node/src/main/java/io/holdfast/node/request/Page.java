@@ -21,7 +21,7 @@ public record Page<T>(List<T> items, String nextToken) {
      * @param token from the request; empty for the first page
      */
     public static <T extends MessageLite> Page<T> of(List<T> all, Function<T, String> key, int size, String token) {
-        int most = size == 0 ? SIZE_MAX : Math.min(size, SIZE_MAX);
+        int most = size(size);
         List<T> rest = token.isEmpty()
                 ? all
                 : all.stream()
@@ -29,5 +29,10 @@ public record Page<T>(List<T> items, String nextToken) {
                         .toList();
         List<T> items = ResponseSize.fitting(rest.subList(0, Math.min(most, rest.size())));
         return new Page<>(items, items.size() == rest.size() ? "" : key.apply(items.get(items.size() - 1)));
+    }
+
+    /** The most items of a page, for the size that a request names. */
+    public static int size(int requested) {
+        return requested == 0 ? SIZE_MAX : Math.min(requested, SIZE_MAX);
     }
 }

@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.node.request.Need;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.AddParticipantsRequest;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
@@ -35,11 +36,14 @@ import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.TopicServiceGrpc;
+import io.holdfast.v1.TransactionServiceGrpc;
 import io.holdfast.v1.UpdateQueueGroupRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The permissions that each call of the API needs. A service is only available if all its calls are in the table. */
@@ -163,6 +167,19 @@ final class AccessTable {
                         .and(AccessTable::soughtTopics));
         put(ConsumerGroupServiceGrpc.getDeleteConsumerGroupMethod(), group(ACTION_DELETE, one -> one.getName()));
 
+        // TransactionGate checks the transactional id of each write.
+        put(TransactionServiceGrpc.getOpenTransactionalIdMethod(), producer(ACTION_PUBLISH, one -> one.getId()));
+        put(TransactionServiceGrpc.getAddParticipantsMethod(), AccessTable::participants);
+        put(
+                TransactionServiceGrpc.getCommitTransactionMethod(),
+                producer(ACTION_PUBLISH, one -> one.getTransaction().getId()));
+        put(
+                TransactionServiceGrpc.getAbortTransactionMethod(),
+                producer(ACTION_PUBLISH, one -> one.getTransaction().getId()));
+        put(TransactionServiceGrpc.getExpireTransactionMethod(), producer(ACTION_ALTER, one -> one.getId()));
+        put(TransactionServiceGrpc.getListTransactionsMethod(), showsOnlyWhatTheCallerMaySee());
+        put(TransactionServiceGrpc.getDescribeTransactionMethod(), producer(ACTION_DESCRIBE, one -> one.getId()));
+
         put(ScheduleServiceGrpc.getListScheduledMethod(), topic(ACTION_CONSUME, one -> one.getTopic()));
         put(ScheduleServiceGrpc.getCancelScheduledMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));
 
@@ -259,6 +276,10 @@ final class AccessTable {
         return request -> List.of(Need.group(action, name.apply(request)));
     }
 
+    private static <Q> Rule<Q> producer(Action action, Function<Q, String> name) {
+        return request -> List.of(Need.producer(action, name.apply(request)));
+    }
+
     private static <Q> Rule<Q> cluster(Action action) {
         return request -> List.of(Need.cluster(action));
     }
@@ -280,6 +301,14 @@ final class AccessTable {
 
     private static List<Need> member(String topic, String group) {
         return List.of(Need.topic(ACTION_CONSUME, topic), Need.group(ACTION_CONSUME, group));
+    }
+
+    private static List<Need> participants(AddParticipantsRequest request) {
+        Set<Need> needs = new LinkedHashSet<>();
+        needs.add(Need.producer(ACTION_PUBLISH, request.getTransaction().getId()));
+        request.getPartitionsList().forEach(partition -> needs.add(Need.topic(ACTION_PUBLISH, partition.getTopic())));
+        request.getConsumerGroupsList().forEach(group -> needs.add(Need.group(ACTION_CONSUME, group)));
+        return List.copyOf(needs);
     }
 
     private static List<Need> heartbeat(HeartbeatRequest heartbeat) {

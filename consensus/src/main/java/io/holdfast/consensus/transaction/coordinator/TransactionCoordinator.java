@@ -1,0 +1,254 @@
+package io.holdfast.consensus.transaction.coordinator;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.component.Replica;
+import io.holdfast.internal.v1.ProducerEpoch;
+import io.holdfast.internal.v1.TransactionAnswer;
+import io.holdfast.internal.v1.TransactionEnlist;
+import io.holdfast.internal.v1.TransactionOpen;
+import io.holdfast.internal.v1.TransactionOperation;
+import io.holdfast.internal.v1.TransactionStamp;
+import io.holdfast.internal.v1.TransactionVerdict;
+import io.holdfast.internal.v1.TransactionalIdRow;
+import io.holdfast.v1.TransactionRef;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of a shard of transactional ids. It writes requests to the shard's log, where {@link TransactionTable} decides them. It
+ * carries each decision to the participants, and aborts transactions at their deadline. Any thread. Nothing here is stored: a new leader
+ * continues from the table.
+ *
+ * <p>An id becomes idle by a further operation, its finish. That one waits for the id's next request or the next tick, so that it costs a
+ * busy producer no Raft entry of its own.
+ */
+public final class TransactionCoordinator {
+    /** How long an answer waits for the participants. Less than a request's time for retries, so that the caller gets it. */
+    private static final long PARTICIPANTS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** So that a command fits into the smallest Raft entry. */
+    private static final int ENLIST_BYTES_MAX = 40 << 10;
+
+    private final TransactionShard shard;
+    private final Participants participants;
+    private final Timer timer;
+    /** By id. */
+    private final Map<String, Ending> endings = new ConcurrentHashMap<>();
+    /** The operations of ticks that are in flight. */
+    private final Set<TransactionOperation> ticking = ConcurrentHashMap.newKeySet();
+
+    /**
+     * A decision.
+     *
+     * @param next for the caller's next transaction
+     * @param isPending whether a participant has not applied the decision yet
+     */
+    public record Decided(TransactionRef next, boolean isPending) {}
+
+    /** Create only one for a replica. */
+    public TransactionCoordinator(Replica replica, Participants participants, Executor executor, Timer timer) {
+        this(new ReplicaShard(replica, executor, timer), participants, timer);
+    }
+
+    TransactionCoordinator(TransactionShard shard, Participants participants, Timer timer) {
+        this.shard = shard;
+        this.participants = participants;
+        this.timer = timer;
+    }
+
+    // ---- requests
+
+    /** @param caller has only the id if a new instance takes it over */
+    public CompletableFuture<Decided> open(TransactionRef caller, TransactionOpen open) {
+        return decide(caller, operation(caller).setOpen(open).build());
+    }
+
+    public CompletableFuture<Decided> end(TransactionRef caller, boolean commit) {
+        return decide(caller, operation(caller).setCommit(commit).build());
+    }
+
+    private CompletableFuture<Decided> decide(TransactionRef caller, TransactionOperation operation) {
+        return submit(operation).thenCompose(answer -> {
+            ProducerEpoch next = Verdicts.checked(operation, answer).getNext();
+            TransactionRef ref = caller.toBuilder()
+                    .setProducerId(next.getProducerId())
+                    .setEpoch(next.getEpoch())
+                    .build();
+            return ended(caller.getId()).thenApply(hasEnded -> new Decided(ref, !hasEnded));
+        });
+    }
+
+    /**
+     * Adds participants to the caller's transaction, which begins if it is not open.
+     *
+     * <p>If they are enlisted already, this replica answers from its table, which may be old. That is safe: the end of the transaction goes
+     * to each enlisted participant, which refuses the stamp from then on.
+     */
+    public CompletableFuture<TransactionStamp> enlist(TransactionRef caller, TransactionEnlist enlist) {
+        if (enlist.getParticipantsCount() > TransactionalId.PARTICIPANTS_MAX
+                || enlist.getConsumerGroupsCount() > TransactionalId.CONSUMER_GROUPS_MAX) {
+            throw Verdicts.tooManyParticipants();
+        }
+        if (enlist.getSerializedSize() > ENLIST_BYTES_MAX) {
+            throw Refusal.invalid("add fewer partitions and consumer groups at once");
+        }
+        TransactionOperation operation = operation(caller).setEnlist(enlist).build();
+        TransactionStamp known = shard.ask(table -> {
+            TransactionalId id = table.get(caller.getId());
+            return id != null && id.hasEnlisted(operation.getCaller(), enlist) ? id.stamp() : null;
+        });
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return submit(operation)
+                .thenCompose(answer -> answer.getVerdict() == TransactionVerdict.TRANSACTION_VERDICT_BUSY
+                        ? ended(caller.getId()).thenCompose(hasEnded -> submit(operation))
+                        : CompletableFuture.completedFuture(answer))
+                .thenApply(answer -> Verdicts.checked(operation, answer).getStamp());
+    }
+
+    /**
+     * Aborts the open transaction of an id as its deadline would. Completes with whether there was one.
+     *
+     * @param number of the transaction; 0 for any
+     */
+    public CompletableFuture<Boolean> expire(String id, long number) {
+        TransactionOperation operation = expiry(id, number);
+        return submit(operation).thenCompose(answer -> {
+            if (answer.getVerdict() == TransactionVerdict.TRANSACTION_VERDICT_NOT_OPEN) {
+                return CompletableFuture.completedFuture(false);
+            }
+            Verdicts.checked(operation, answer);
+            return ended(id).thenApply(hasEnded -> true);
+        });
+    }
+
+    private static TransactionOperation expiry(String id, long number) {
+        return TransactionOperation.newBuilder().setId(id).setExpire(number).build();
+    }
+
+    private static TransactionOperation.Builder operation(TransactionRef caller) {
+        TransactionOperation.Builder operation =
+                TransactionOperation.newBuilder().setId(caller.getId()).setKeepsEpoch(caller.getKeepsEpoch());
+        return caller.getProducerId() == 0
+                ? operation
+                : operation.setCaller(ProducerEpoch.newBuilder()
+                        .setProducerId(caller.getProducerId())
+                        .setEpoch(caller.getEpoch()));
+    }
+
+    private CompletableFuture<TransactionAnswer> submit(TransactionOperation operation) {
+        Ending ending = endings.get(operation.getId());
+        if (ending == null || !ending.done().isDone()) {
+            return shard.submit(List.of(operation));
+        }
+        return shard.submit(List.of(ending.finish(), operation)).thenApply(answer -> {
+            endings.remove(operation.getId(), ending);
+            return answer;
+        });
+    }
+
+    // ---- endings
+
+    /** Carries the decision of the id's transaction to its participants. Completes with whether they have applied it in time. */
+    private CompletableFuture<Boolean> ended(String name) {
+        Ending ending = shard.ask(table -> ending(table.get(name)));
+        if (ending == null) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> hasEnded = ending.done().thenApply(ok -> true);
+        timer.schedule(() -> hasEnded.complete(false), PARTICIPANTS_WAIT_NANOS);
+        ending.send(participants);
+        return hasEnded;
+    }
+
+    /** Null if the id has no transaction that is ending. */
+    private @Nullable Ending ending(@Nullable TransactionalId id) {
+        if (id == null || !id.isEnding()) {
+            return null;
+        }
+        return endings.compute(
+                id.id(),
+                (name, known) -> known != null && known.number() == id.stamp().getNumber()
+                        ? known
+                        : new Ending(id.row().getActive()));
+    }
+
+    /** Call regularly while this replica leads. Aborts overdue transactions, and continues those that are ending. */
+    public void tick() {
+        long nowMs = shard.nowMs();
+        List<Ending> unfinished = new ArrayList<>();
+        List<TransactionOperation> due = new ArrayList<>();
+        shard.ask(table -> {
+            endings.keySet().removeIf(name -> ending(table.get(name)) == null);
+            for (TransactionalId id : table.active()) {
+                Ending ending = ending(id);
+                if (ending == null) {
+                    if (id.stamp().getDeadlineMs() <= nowMs) {
+                        due.add(expiry(id.id(), id.stamp().getNumber()));
+                    }
+                } else if (ending.done().isDone()) {
+                    due.add(ending.finish());
+                } else {
+                    unfinished.add(ending);
+                }
+            }
+            return due;
+        });
+        unfinished.forEach(ending -> ending.send(participants));
+        for (TransactionOperation operation : due) {
+            if (ticking.add(operation)) {
+                shard.submit(List.of(operation)).whenComplete((answer, failure) -> ticking.remove(operation));
+            }
+        }
+    }
+
+    // ---- questions
+
+    /** Completes with the row of an id as of now, or with null if there is none. */
+    public CompletableFuture<@Nullable TransactionalIdRow> get(String name) {
+        return shard.barrier()
+                .thenApply(ok -> shard.ask(table -> {
+                    TransactionalId id = table.get(name);
+                    return id == null ? null : view(id);
+                }));
+    }
+
+    /** Completes with the first rows that pass a test, in the order of their ids, as of now. */
+    public CompletableFuture<List<TransactionalIdRow>> list(
+            String afterId, boolean onlyActive, Predicate<String> isShown, int limit) {
+        return shard.barrier()
+                .thenApply(ok -> shard.ask(table -> table.after(afterId, onlyActive).stream()
+                        .filter(id -> isShown.test(id.id()))
+                        .map(this::view)
+                        .filter(row -> row.hasActive() || !onlyActive)
+                        .limit(limit)
+                        .toList()));
+    }
+
+    /** An id whose finish is not written yet is shown as idle. */
+    private TransactionalIdRow view(TransactionalId id) {
+        Ending ending = ending(id);
+        return ending != null && ending.done().isDone()
+                ? id.row().toBuilder().clearActive().build()
+                : id.row();
+    }
+
+    /** Milliseconds since the oldest active transaction began; 0 if there is none. */
+    public long oldestAgeMs() {
+        long nowMs = shard.nowMs();
+        return shard.ask(table -> table.active().stream()
+                .mapToLong(id -> Math.max(0, nowMs - id.beginMs()))
+                .max()
+                .orElse(0));
+    }
+}

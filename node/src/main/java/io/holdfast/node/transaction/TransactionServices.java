@@ -1,0 +1,54 @@
+package io.holdfast.node.transaction;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.holdfast.internal.v1.TransactionNodeServiceGrpc;
+import io.holdfast.node.metadata.SystemTopics;
+import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+
+/** Adds the services of transactions, and ends the overdue transactions that this node coordinates. */
+public final class TransactionServices implements AutoCloseable {
+    private static final long TICK_MS = 100;
+
+    private final TransactionGate gate;
+    private final RepeatedTask ticks;
+
+    public TransactionServices(NodeContext node) {
+        ParticipantLeaders participants = new ParticipantLeaders(node);
+        Coordinators coordinators = new Coordinators(node, participants);
+        TransactionViews views = new TransactionViews(node, coordinators);
+        gate = new TransactionGate(node, coordinators);
+        node.api().add(new TransactionOperations(node, coordinators, views).service());
+        node.api()
+                .addInternal(ApiService.of(TransactionNodeServiceGrpc.getServiceDescriptor())
+                        .unary(TransactionNodeServiceGrpc.getEnlistMethod(), coordinators::enlist)
+                        .unary(
+                                TransactionNodeServiceGrpc.getEndTransactionsMethod(),
+                                (context, request) -> participants.endHere(request))
+                        .unary(TransactionNodeServiceGrpc.getListTransactionalIdsMethod(), views::listShard)
+                        .unary(TransactionNodeServiceGrpc.getGetTransactionalIdMethod(), coordinators::get)
+                        .build());
+        ticks = new RepeatedTask(
+                coordinators::tick,
+                () -> node.state().image().topic(SystemTopics.TRANSACTIONS) != null,
+                TICK_MS,
+                node.executor(),
+                node.timer());
+        MetricRegistry registry = node.metrics().registry();
+        registry.register("holdfast.transactions.active", (Gauge<Long>) coordinators::activeCount);
+        registry.register(
+                "holdfast.transactions.oldest.seconds", (Gauge<Double>) () -> coordinators.oldestAgeMs() / 1000.0);
+    }
+
+    /** For the features whose writes can be part of a transaction. */
+    public TransactionGate gate() {
+        return gate;
+    }
+
+    @Override
+    public void close() {
+        ticks.close();
+    }
+}
