@@ -39,37 +39,13 @@ class ArchitectureTest {
             "io.holdfast.node.log.RecordConversion",
             "io.holdfast.node.peer.GrpcFutures",
             "io.holdfast.node.request.ApiService",
-            "io.holdfast.node.request.Authenticator",
             "io.holdfast.node.request.Caller",
             "io.holdfast.node.request.Errors",
             "io.holdfast.node.request.Headers",
             "io.holdfast.node.request.Operation",
             "io.holdfast.node.request.Principal",
             "io.holdfast.node.request.RepeatedTask",
-            "io.holdfast.node.request.RequestContext",
-            "io.holdfast.node.request.StreamOperation");
-
-    /** Classes of connections and writes that still reach into the node. The list may only shrink. */
-    private static final List<String> UNFENCED_CONNECTIONS = List.of(
-            "http.ApiPages",
-            "http.Callers",
-            "http.ClusterFollow",
-            "http.EventPages",
-            "http.HealthPages",
-            "http.HttpConnection",
-            "http.HttpServer",
-            "http.JsonCall",
-            "http.RequestHead",
-            "http.SessionPages",
-            "http.TopicFollow",
-            "kafka.ArrivalMemory",
-            "kafka.KafkaConnection",
-            "kafka.KafkaFrames",
-            "kafka.KafkaSasl",
-            "kafka.KafkaServer",
-            "kafka.log.KafkaProduce",
-            "kafka.log.KafkaSequences",
-            "kafka.log.PipelinedBatches");
+            "io.holdfast.node.request.RequestContext");
 
     /** Classes that answer Kafka's other requests, and still reach into the node. The list may only shrink. */
     private static final List<String> UNFENCED_CALLS = List.of(
@@ -167,8 +143,7 @@ class ArchitectureTest {
                                 .add(outermost(target)));
             }
         }
-        List<String> exceptions = Stream.concat(UNFENCED_CONNECTIONS.stream(), UNFENCED_CALLS.stream())
-                .toList();
+        List<String> exceptions = UNFENCED_CALLS;
         assertThat(reaching.keySet()).as("each exception is still needed").containsAll(exceptions);
         exceptions.forEach(reaching::remove);
         assertThat(reaching).isEmpty();

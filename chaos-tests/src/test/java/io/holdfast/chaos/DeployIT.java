@@ -74,7 +74,7 @@ class DeployIT {
                     .extracting(JsonNode::asText)
                     .containsExactly(
                             config.advertised().api() + ":" + config.apiPort(),
-                            config.advertised().kafka() + ":" + config.kafkaPort());
+                            config.advertised().kafka() + ":" + config.gatewayPort("kafka"));
         }
     }
 

@@ -6,6 +6,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.gateway.GatewayPorts;
 import io.holdfast.node.gateway.http.HttpServer;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
@@ -41,8 +42,8 @@ final class NodeFoundation {
     final @Nullable NodeTls tls;
 
     final NodeOperations nodeOperations;
-    final RequestMemory requestMemory;
     final ApiServer server;
+    final GatewayPorts gatewayPorts;
     /** Null if the node has no HTTP port. */
     final @Nullable HttpServer http;
 
@@ -67,22 +68,14 @@ final class NodeFoundation {
         greetings = new Greetings(identity);
         tls = tls(config, steps);
         nodeOperations = new NodeOperations(identity, greetings, threads.senders, config.copyBytesPerSecond());
-        requestMemory = new RequestMemory(config.limits().nodeBytesInFlightMax());
+        RequestMemory requestMemory = new RequestMemory(config.limits().nodeBytesInFlightMax());
         server = steps.started(
                 "api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, requestMemory));
+        gatewayPorts = new GatewayPorts(
+                config, tls == null ? null : tls.forGateways(), server.userConnections(), requestMemory);
         http = config.httpPort() == 0
                 ? null
-                : steps.started(
-                        "http",
-                        new HttpServer(
-                                config,
-                                tls == null ? null : tls.forGateways(),
-                                figures,
-                                registry,
-                                server.userConnections(),
-                                requestMemory,
-                                notReady::get,
-                                threads.requests));
+                : steps.started("http", new HttpServer(gatewayPorts, figures, registry, notReady, threads.requests));
         channels = steps.started("channels", new NodeChannels(tls, identity::clusterId));
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.NodeConfig.Tokens;
+import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.request.AccessControl;
@@ -58,14 +59,9 @@ final class NodeSecurity implements Closeable {
         return access;
     }
 
-    /** Sessions of the console; null if nothing is encrypted. */
-    @Nullable
-    Sessions sessions() {
-        return sessions;
-    }
-
-    UserAuthenticator authenticator() {
-        return authenticator;
+    /** For the clients of gateways. */
+    Logins logins() {
+        return new Logins(state, access, authenticator, sessions);
     }
 
     AccessGuard guard() {

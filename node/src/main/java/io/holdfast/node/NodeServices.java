@@ -4,11 +4,15 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.compaction.Compactor;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.config.Setting;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.gateway.Gateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.gateway.kafka.KafkaServer;
+import io.holdfast.node.gateway.Logins;
+import io.holdfast.node.gateway.RunningGateways;
+import io.holdfast.node.gateway.kafka.KafkaGateway;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.MonitorServices;
@@ -25,10 +29,16 @@ import io.holdfast.node.security.UserOperations;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import java.io.IOException;
+import java.util.List;
 
 /** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
 final class NodeServices {
+    /** The protocols with ports of their own. HTTP is not among them: it answers health checks before the node has a cluster. */
+    static final List<Gateway.Registration> GATEWAYS =
+            List.of(new Gateway.Registration(Setting.LISTEN_KAFKA_PORT, KafkaGateway::new));
+
     private final LogServices log;
+    private final RunningGateways gateways;
 
     NodeServices(NodeFoundation base, NodeGroups groups, ClusterState state, Steps steps) throws IOException {
         NodeConfig config = base.config;
@@ -67,23 +77,21 @@ final class NodeServices {
         steps.started("compaction", new Compactor(state, config, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
         GatewayContext gateway = new GatewayContext(node, operations, consumerGroups);
-        if (config.kafkaPort() > 0) {
-            steps.started(
-                    "kafka",
-                    new KafkaServer(
-                            gateway,
-                            security.authenticator(),
-                            base.server.userConnections(),
-                            base.requestMemory,
-                            base.tls == null ? null : base.tls.forGateways()));
+        Logins logins = security.logins();
+        gateways = steps.started(
+                "gateways",
+                new RunningGateways(gateway, logins, security.guard().rates(), base.gatewayPorts));
+        for (Gateway.Registration registration : GATEWAYS) {
+            gateways.start(registration);
         }
         if (base.http != null) {
-            base.http.serve(node, operations, security.authenticator(), security.sessions());
+            base.http.serve(gateway, logins);
         }
     }
 
     /** Refuses new writes from now on, so that clients send them to other nodes. */
     void drain() {
         log.drain();
+        gateways.drain();
     }
 }

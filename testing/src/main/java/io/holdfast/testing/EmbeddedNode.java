@@ -6,6 +6,7 @@ import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.FreePorts;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.config.Setting;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,7 +81,8 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     private static NodeConfig configure(Path data, List<String> settings) throws IOException {
-        List<Integer> ports = FreePorts.find(5);
+        List<Setting> gateways = Setting.gatewayPorts();
+        List<Integer> ports = FreePorts.find(4 + gateways.size());
         List<String> all = new ArrayList<>(List.of(
                 "node.data-dir=" + data,
                 "node.host=" + HOST,
@@ -88,12 +90,14 @@ public final class EmbeddedNode implements AutoCloseable {
                 "listen.raft-port=" + ports.get(1),
                 "listen.node-port=" + ports.get(2),
                 "listen.http-port=" + ports.get(3),
-                "listen.kafka-port=" + ports.get(4),
                 "cluster.initial-nodes=1@" + HOST + ":" + ports.get(2),
                 // No other node could lead.
                 "raft.election-timeout-min=50ms",
                 "raft.election-timeout-max=100ms",
                 "shutdown.timeout=0s"));
+        for (int i = 0; i < gateways.size(); i++) {
+            all.add(gateways.get(i).key() + "=" + ports.get(4 + i));
+        }
         all.addAll(settings);
         return ConfigSource.loadForDevelopment(System.getenv(), all);
     }
@@ -105,7 +109,21 @@ public final class EmbeddedNode implements AutoCloseable {
 
     /** host:port for Kafka's clients: their {@code bootstrap.servers}. Fails if the settings have turned the port off. */
     public String kafkaAddress() {
-        return address(config.kafkaPort(), "listen.kafka-port");
+        return gatewayAddress("kafka");
+    }
+
+    /**
+     * host:port for the clients of a gateway. Fails if there is no such gateway, or the settings have turned its port off.
+     *
+     * @param gateway its name, as in the setting {@code listen.NAME-port}
+     */
+    public String gatewayAddress(String gateway) {
+        List<String> names =
+                Setting.gatewayPorts().stream().map(Setting::gateway).toList();
+        if (!names.contains(gateway)) {
+            throw new IllegalArgumentException("name one of the gateways " + names + ", not '" + gateway + "'");
+        }
+        return address(config.gatewayPort(gateway), "listen." + gateway + "-port");
     }
 
     /** The URL of the HTTP API and of the console, without a path. Fails if the settings have turned the port off. */

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Examines this machine for a node with these settings that does not run yet. */
 final class MachineExamination {
@@ -153,17 +154,11 @@ final class MachineExamination {
     }
 
     private void ports() {
-        Map<String, Integer> ports = Map.of(
-                "api",
-                config.apiPort(),
-                "raft",
-                config.raftPort(),
-                "http",
-                config.httpPort(),
-                "node",
-                config.nodePort(),
-                "kafka",
-                config.kafkaPort());
+        Map<String, Integer> ports = new TreeMap<>(config.gatewayPorts());
+        ports.put("api", config.apiPort());
+        ports.put("raft", config.raftPort());
+        ports.put("http", config.httpPort());
+        ports.put("node", config.nodePort());
         boolean free = true;
         for (Map.Entry<String, Integer> port : ports.entrySet()) {
             if (port.getValue() == 0) {

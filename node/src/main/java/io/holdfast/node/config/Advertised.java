@@ -2,40 +2,55 @@ package io.holdfast.node.config;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import java.util.List;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses that a node gives to clients. Behind a mapped port or a load balancer, they differ from those on which it listens.
  *
  * @param api host:port for Holdfast's clients and for gRPC
- * @param kafka host:port for Kafka's clients; empty if the node does not serve them
+ * @param gateways host:port for the clients of each gateway that is on, by its name
  * @param hosts the hosts of these addresses, in lower case
  */
-public record Advertised(String api, String kafka, Set<String> hosts) {
+public record Advertised(String api, Map<String, String> gateways, Set<String> hosts) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})");
 
-    static Advertised of(SettingValues read, String host, int apiPort, int kafkaPort) {
-        if (kafkaPort == 0 && !read.text(Setting.ADVERTISE_KAFKA).isEmpty()) {
-            throw new ConfigException("set listen.kafka-port, or remove advertise.kafka: the port for Kafka is off");
-        }
+    static Advertised of(SettingValues read, String host, int apiPort, Map<String, Integer> gatewayPorts) {
         Address api = address(read, Setting.ADVERTISE_API, host, apiPort);
-        Address kafka = address(read, Setting.ADVERTISE_KAFKA, host, kafkaPort);
-        return new Advertised(
-                api.text,
-                kafkaPort == 0 ? "" : kafka.text,
-                Set.copyOf(List.of(api.host.toLowerCase(Locale.ROOT), kafka.host.toLowerCase(Locale.ROOT))));
+        Map<String, String> gateways = new HashMap<>();
+        Set<String> hosts = new HashSet<>(Set.of(api.host.toLowerCase(Locale.ROOT)));
+        for (Setting listen : Setting.gatewayPorts()) {
+            Setting advertise = Setting.ofKey("advertise." + listen.gateway());
+            Integer port = gatewayPorts.get(listen.gateway());
+            if (port != null) {
+                Address address = address(read, advertise, host, port);
+                gateways.put(listen.gateway(), address.text);
+                hosts.add(address.host.toLowerCase(Locale.ROOT));
+            } else if (advertise != null && !read.text(advertise).isEmpty()) {
+                throw new ConfigException(
+                        "set " + listen.key() + ", or remove " + advertise.key() + ": the port is off");
+            }
+        }
+        return new Advertised(api.text, Map.copyOf(gateways), Set.copyOf(hosts));
+    }
+
+    /** host:port for Kafka's clients; empty if the node does not serve them. */
+    public String kafka() {
+        return gateways.getOrDefault(Setting.LISTEN_KAFKA_PORT.gateway(), "");
     }
 
     private record Address(String host, String text) {}
 
-    private static Address address(SettingValues read, Setting setting, String ownHost, int ownPort) {
-        String text = read.text(setting);
-        if (text.isEmpty()) {
+    private static Address address(SettingValues read, @Nullable Setting setting, String ownHost, int ownPort) {
+        if (setting == null || read.text(setting).isEmpty()) {
             return new Address(ownHost, ownHost + ":" + ownPort);
         }
+        String text = read.text(setting);
         HostAndPort given;
         try {
             given = HostAndPort.fromString(text).withDefaultPort(ownPort);

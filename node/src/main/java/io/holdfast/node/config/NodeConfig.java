@@ -6,6 +6,7 @@ import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.internal.v1.PartitionEngine;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one
  * @param groupsPerShard most consumer groups in one of their shards
  * @param groupIdleExpiry zero if unused consumer groups do not expire
- * @param kafkaPort 0 for none
+ * @param gatewayPorts by the name of the gateway; without those that are off
  * @param kafkaCreatesTopics whether a topic that a Kafka client names is created if it does not exist
  * @param kafkaPartitions number of partitions of a topic if the Kafka client that creates it names none
  * @param values as configured, for printing
@@ -37,7 +38,7 @@ public record NodeConfig(
         int httpPort,
         Set<String> httpHosts,
         int nodePort,
-        int kafkaPort,
+        Map<String, Integer> gatewayPorts,
         Advertised advertised,
         boolean kafkaCreatesTopics,
         int kafkaPartitions,
@@ -144,7 +145,7 @@ public record NodeConfig(
         String host = read.text(Setting.NODE_HOST);
         String bindHost = read.text(Setting.LISTEN_HOST);
         int apiPort = read.integer(Setting.LISTEN_API_PORT, 1, 65535);
-        int kafkaPort = read.integer(Setting.LISTEN_KAFKA_PORT, 0, 65535);
+        Map<String, Integer> gatewayPorts = gatewayPorts(read);
         return new NodeConfig(
                 nodeId,
                 dataDirectory(read),
@@ -159,8 +160,8 @@ public record NodeConfig(
                         .omitEmptyStrings()
                         .splitToList(read.text(Setting.LISTEN_HTTP_HOSTS).toLowerCase(Locale.ROOT))),
                 read.integer(Setting.LISTEN_NODE_PORT, 1, 65535),
-                kafkaPort,
-                Advertised.of(read, host, apiPort, kafkaPort),
+                gatewayPorts,
+                Advertised.of(read, host, apiPort, gatewayPorts),
                 read.isTrue(Setting.KAFKA_CREATE_TOPICS),
                 read.integer(Setting.KAFKA_PARTITIONS, 1, 10_000),
                 initial,
@@ -202,6 +203,22 @@ public record NodeConfig(
                 security(read, bindHost.isEmpty() ? host : bindHost),
                 read.duration(Setting.SHUTDOWN_TIMEOUT),
                 Map.copyOf(values));
+    }
+
+    private static Map<String, Integer> gatewayPorts(SettingValues read) {
+        Map<String, Integer> ports = new HashMap<>();
+        for (Setting setting : Setting.gatewayPorts()) {
+            int port = read.integer(setting, 0, 65535);
+            if (port > 0) {
+                ports.put(setting.gateway(), port);
+            }
+        }
+        return Map.copyOf(ports);
+    }
+
+    /** 0 if the gateway is off. */
+    public int gatewayPort(String gateway) {
+        return gatewayPorts.getOrDefault(gateway, 0);
     }
 
     private static Path dataDirectory(SettingValues read) {

@@ -1,7 +1,10 @@
 package io.holdfast.node.config;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** All settings of a node, with their keys in files and flags, and their defaults. No other class defines keys. */
@@ -69,6 +72,9 @@ public enum Setting {
     SECURITY_TOKENS_USER_PREFIX("security.tokens.user-prefix", ""),
     SHUTDOWN_TIMEOUT("shutdown.timeout", "10s");
 
+    /** The key of a gateway's port. The ports that every node needs for itself are none. */
+    private static final Pattern GATEWAY_PORT = Pattern.compile("listen\\.(?!(?:api|raft|node|http)-port)(.+)-port");
+
     private final String key;
     private final String defaultValue;
 
@@ -88,6 +94,18 @@ public enum Setting {
     /** The name of the environment variable: for example, HOLDFAST_NODE_DATA_DIR for {@code node.data-dir}. */
     public String environmentName() {
         return "HOLDFAST_" + name();
+    }
+
+    /** The settings {@code listen.NAME-port} of all gateways. A gateway may also have a setting {@code advertise.NAME}. */
+    public static List<Setting> gatewayPorts() {
+        return Arrays.stream(values())
+                .filter(setting -> GATEWAY_PORT.matcher(setting.key).matches())
+                .toList();
+    }
+
+    /** The name of the gateway, for one of {@link #gatewayPorts}. */
+    public String gateway() {
+        return GATEWAY_PORT.matcher(key).replaceFirst("$1");
     }
 
     static @Nullable Setting ofKey(String key) {

@@ -1,7 +1,9 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.log.TimestampRules;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ItemError;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
@@ -34,6 +36,11 @@ public final class BatchStream {
             stream.sendAtOnce(batch.setCorrelationId(correlation).build());
         }
         return answer;
+    }
+
+    /** Whether a batch was refused because its topic does not accept the timestamp of a record. */
+    public static boolean refusesTimestamp(ItemError error) {
+        return error.containsMetadata(TimestampRules.REFUSED);
     }
 
     /** Ends the stream when all batches have their result. Until then they count for the memory of requests. */

@@ -106,6 +106,11 @@ public final class Catalog {
                 .toList();
     }
 
+    /** @throws Refusal if the caller may not read the node's metrics, which name all topics and groups */
+    public void checkMetrics(RequestContext context) {
+        access.check(context, "GetMetrics", Need.cluster(Action.ACTION_DESCRIBE));
+    }
+
     /** Whether so many nodes do not answer that the others may have elected new leaders without this one. */
     public boolean isCutOff() {
         return state.isCutOff();

@@ -1,12 +1,15 @@
 package io.holdfast.node.gateway;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.StreamOperation;
 import io.holdfast.node.security.AccessGuard;
+import io.holdfast.node.server.FieldCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +25,7 @@ import java.util.function.Function;
 public final class GatewayOperations {
     private final Map<String, Object> operations = new ConcurrentHashMap<>();
     private final List<ApiService.Unary<?, ?>> unary = new CopyOnWriteArrayList<>();
+    private final FieldCheck fields = new FieldCheck();
     private final AccessGuard guard;
 
     /** @param guard through which the services come */
@@ -52,9 +56,19 @@ public final class GatewayOperations {
         };
     }
 
-    /** All calls with one response that have been added. */
+    /** All calls with one response, for a gateway whose clients write the API's requests themselves. They refuse invalid fields. */
     public List<ApiService.Unary<?, ?>> unary() {
-        return List.copyOf(unary);
+        return unary.stream().<ApiService.Unary<?, ?>>map(this::withFieldCheck).toList();
+    }
+
+    private <Q, R> ApiService.Unary<Q, R> withFieldCheck(ApiService.Unary<Q, R> one) {
+        return new ApiService.Unary<>(one.method(), (context, request) -> {
+            String wrong = fields.wrong((Message) request);
+            if (wrong != null) {
+                throw Refusal.invalid(wrong);
+            }
+            return one.operation().run(context, request);
+        });
     }
 
     /**

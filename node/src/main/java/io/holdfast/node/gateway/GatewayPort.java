@@ -32,15 +32,8 @@ public final class GatewayPort implements Closeable {
     private final ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final Channel listening;
 
-    /**
-     * Starts to listen.
-     *
-     * @param protocol names the threads
-     * @param setting names the port in error messages
-     * @param tls null: connections are not encrypted. With {@code security.plaintext: accept}, each client chooses
-     * @param handlers adds the handlers of the protocol to a new connection
-     */
-    public GatewayPort(
+    /** See {@link GatewayPorts#open}. */
+    GatewayPort(
             String protocol,
             NodeConfig config,
             int port,

@@ -2,10 +2,9 @@ package io.holdfast.node.gateway.http;
 
 import com.google.common.base.Suppliers;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.security.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +33,14 @@ final class ApiPages implements Pages {
     /** A route that fits a path, with the values of its variables. */
     private record Match(Routed<?, ?> to, Map<String, String> variables) {}
 
-    /** @param sessions null if connections are not encrypted */
-    ApiPages(NodeContext node, GatewayOperations operations, Callers callers, @Nullable Sessions sessions) {
-        this.sites = SiteCheck.of(node.config());
-        this.callers = callers;
-        this.executor = node.executor();
-        this.bodyBytesMax = 2 * node.config().limits().batchBytesMax();
-        this.sessions = new SessionPages(node, callers, sessions);
-        this.events = new EventPages(node, operations);
-        operations.unary().forEach(one -> add(new JsonCall<>(one)));
+    ApiPages(GatewayContext gateway, Logins logins) {
+        this.sites = SiteCheck.of(gateway.config());
+        this.callers = new Callers(gateway.catalog(), logins);
+        this.executor = gateway.executor();
+        this.bodyBytesMax = 2 * gateway.config().limits().batchBytesMax();
+        this.sessions = new SessionPages(gateway, callers, logins);
+        this.events = new EventPages(gateway);
+        gateway.operations().unary().forEach(one -> add(new JsonCall<>(one)));
         description = Suppliers.memoize(() ->
                 Answer.json(OpenApi.describe(routes.stream().map(Routed::route).toList())));
     }
@@ -64,7 +62,7 @@ final class ApiPages implements Pages {
         if (head.path().equals(SESSION)) {
             return sessions.open(head);
         }
-        RequestContext context = callers.context(head, callers.of(head));
+        RequestContext context = callers.context(head);
         Opened stream = events.open(head, context);
         return stream == null ? call(head, context) : stream;
     }

@@ -1,11 +1,9 @@
 package io.holdfast.node.gateway.http;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.Authenticator;
+import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.request.Caller;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
@@ -13,22 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds out who sends a request. Any thread. */
 final class Callers {
-    private final AccessControl access;
-    private final Authenticator authenticator;
-    private final boolean isSecured;
+    private final Catalog catalog;
+    private final Logins logins;
     private final String cookie;
 
-    Callers(NodeContext node, Authenticator authenticator) {
-        this.access = node.access();
-        this.authenticator = authenticator;
-        this.isSecured = node.config().security().isEnforced();
+    Callers(Catalog catalog, Logins logins) {
+        this.catalog = catalog;
+        this.logins = logins;
         // Cookies do not depend on the port, so each cluster of a machine has its own.
-        this.cookie = "__Host-holdfast-" + node.state().clusterId();
-    }
-
-    /** Whether the cluster checks users. */
-    boolean isSecured() {
-        return isSecured;
+        this.cookie = "__Host-holdfast-" + catalog.clusterId();
     }
 
     /** The cookie of a session. Browsers accept it only over encrypted connections, because of its name. */
@@ -43,7 +34,7 @@ final class Callers {
      *     too many connections
      */
     Caller of(RequestHead head) {
-        return known(head, withoutCheck(head));
+        return logins.accept(head.socket(), withoutCheck(head));
     }
 
     /**
@@ -52,13 +43,7 @@ final class Callers {
      * @throws Refusal UNAUTHENTICATED if they are wrong
      */
     Caller of(RequestHead head, String authorization) {
-        return known(head, authenticator.authenticate(head.from(), authorization, head.tls()));
-    }
-
-    private Caller known(RequestHead head, Caller caller) {
-        access.checkKnown(caller);
-        head.connection().usedBy(caller.principal());
-        return caller;
+        return logins.accept(head.socket(), logins.identify(head.socket(), authorization));
     }
 
     private Caller withoutCheck(RequestHead head) {
@@ -67,13 +52,13 @@ final class Callers {
             String session = session(head);
             if (session != null) {
                 try {
-                    return authenticator.authenticate(head.from(), "Bearer " + session, head.tls());
+                    return logins.identify(head.socket(), "Bearer " + session);
                 } catch (Refusal expired) {
-                    return authenticator.authenticate(head.from(), null, head.tls());
+                    return logins.identify(head.socket(), null);
                 }
             }
         }
-        return authenticator.authenticate(head.from(), authorization, head.tls());
+        return logins.identify(head.socket(), authorization);
     }
 
     private @Nullable String session(RequestHead head) {
@@ -85,19 +70,13 @@ final class Callers {
         return null;
     }
 
-    /** @throws Refusal if the caller lacks a permission */
-    void check(RequestHead head, String call, Need need) {
-        access.check(context(head, of(head)), call, need);
+    /** The context for a call of the request's sender. Throws as {@link #of(RequestHead)}. */
+    RequestContext context(RequestHead head) {
+        return head.socket().context(of(head));
     }
 
-    /** The context for a call, with a deadline. */
-    RequestContext context(RequestHead head, Caller caller) {
-        return new RequestContext(
-                caller,
-                head.from(),
-                System.nanoTime() + RequestContext.DEADLINE_DEFAULT.toNanos(),
-                false,
-                false,
-                head.cancelled());
+    /** @throws Refusal if the sender may not read the metrics */
+    void checkMetrics(RequestHead head) {
+        catalog.checkMetrics(context(head));
     }
 }

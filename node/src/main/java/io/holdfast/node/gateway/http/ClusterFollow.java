@@ -4,9 +4,8 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ClusterEvent;
@@ -26,7 +25,7 @@ final class ClusterFollow {
     private static final MessageJson JSON = new MessageJson(RecordFormat.TEXT);
     private static final int ALL = Integer.MAX_VALUE;
 
-    private final NodeContext node;
+    private final GatewayContext gateway;
     private final Operation<ListEventsRequest, ListEventsResponse> list;
     private final RequestContext context;
     private final EventStream stream;
@@ -72,14 +71,9 @@ final class ClusterFollow {
         }
     }
 
-    ClusterFollow(
-            NodeContext node,
-            GatewayOperations operations,
-            RequestContext context,
-            Position position,
-            EventStream stream) {
-        this.node = node;
-        this.list = operations.unary(ClusterServiceGrpc.getListEventsMethod());
+    ClusterFollow(GatewayContext gateway, RequestContext context, Position position, EventStream stream) {
+        this.gateway = gateway;
+        this.list = gateway.operations().unary(ClusterServiceGrpc.getListEventsMethod());
         this.context = context;
         this.position = position;
         // All events with a number appear together. Only a client whose connection broke can have received some of
@@ -115,7 +109,7 @@ final class ClusterFollow {
                         failed(Errors.ofRead(failure));
                     }
                 },
-                node.executor());
+                gateway.executor());
     }
 
     private void send(List<ClusterEvent> events) {
@@ -144,6 +138,6 @@ final class ClusterFollow {
     }
 
     private void readLater() {
-        node.timer().schedule(() -> node.executor().execute(this::read), RETRY_MS, TimeUnit.MILLISECONDS);
+        gateway.timer().schedule(() -> gateway.executor().execute(this::read), RETRY_MS, TimeUnit.MILLISECONDS);
     }
 }

@@ -2,8 +2,8 @@ package io.holdfast.node.gateway.http;
 
 import com.google.common.collect.ImmutableSortedSet;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.ErrorReason;
@@ -32,12 +32,12 @@ final class EventPages {
     private static final String PARTITIONS = "partitions";
     private static final Set<String> PARAMETERS = Set.of(AFTER, FROM, PARTITIONS, RecordFormat.PARAMETER);
 
-    private final NodeContext node;
+    private final GatewayContext gateway;
     private final GatewayOperations operations;
 
-    EventPages(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
+    EventPages(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.operations = gateway.operations();
     }
 
     /** Null if the request asks for something else than a stream. */
@@ -84,8 +84,8 @@ final class EventPages {
                 .thenCompose(found -> after.isEmpty()
                         ? start(context, found.getTopic(), chosen, parameter(head, FROM, "latest"), typed)
                         : CompletableFuture.completedFuture(resume(found.getTopic(), after)))
-                .thenApply(positions -> Answer.events(stream ->
-                        new TopicFollow(node, operations, context, name, positions, chosen, json, stream).start()))
+                .thenApply(positions -> Answer.events(
+                        stream -> new TopicFollow(gateway, context, name, positions, chosen, json, stream).start()))
                 .thenApply(typed::withZone);
     }
 
@@ -150,6 +150,6 @@ final class EventPages {
                         context,
                         ListEventsRequest.newBuilder().setAfter(Long.MAX_VALUE).build())
                 .thenApply(allowed ->
-                        Answer.events(stream -> new ClusterFollow(node, operations, context, position, stream).read()));
+                        Answer.events(stream -> new ClusterFollow(gateway, context, position, stream).read()));
     }
 }

@@ -3,8 +3,6 @@ package io.holdfast.node.gateway.http;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.base.Suppliers;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.Need;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.dropwizard.DropwizardExports;
@@ -84,7 +82,7 @@ final class HealthPages implements Pages {
         sites.check(head);
         Callers known = callers;
         if (known != null) {
-            known.check(head, "GetMetrics", Need.cluster(Action.ACTION_DESCRIBE));
+            known.checkMetrics(head);
         } else if (isSecured) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_UNAVAILABLE,

@@ -1,9 +1,6 @@
 package io.holdfast.node.gateway.http;
 
-import com.google.common.net.InetAddresses;
-import io.holdfast.node.request.Principal;
-import io.holdfast.node.request.RequestMemory;
-import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.gateway.ClientSocket;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -22,17 +19,14 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayOutputStream;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,13 +49,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         ANSWERING
     }
 
+    private final ClientSocket socket;
     private final Channel channel;
     private final Pages pages;
-    private final UserConnections.Connection counted;
-    private final RequestMemory memory;
-    private RequestMemory.Request held;
     private final Timeouts timeouts;
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Deque<HttpObject> early = new ArrayDeque<>();
     private State state = State.IDLE;
     private @Nullable ScheduledFuture<?> timeout;
@@ -76,13 +67,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private int skipped;
     private @Nullable EventStream stream;
 
-    HttpConnection(
-            Channel channel, Pages pages, UserConnections.Connection counted, RequestMemory memory, Timeouts timeouts) {
-        this.channel = channel;
+    HttpConnection(ClientSocket socket, Pages pages, Timeouts timeouts) {
+        this.socket = socket;
+        this.channel = socket.channel();
         this.pages = pages;
-        this.counted = counted;
-        this.memory = memory;
-        this.held = memory.request(Principal.ANONYMOUS);
         this.timeouts = timeouts;
     }
 
@@ -140,15 +128,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         boolean waits = HttpUtil.is100ContinueExpected(request);
         try {
-            RequestHead found = RequestHead.of(
-                    request.method(), request.uri(), request.headers(), address(), session(), counted, closed);
+            RequestHead found = RequestHead.of(request.method(), request.uri(), request.headers(), socket);
             head = found;
             Pages.Opened answering = pages.open(found);
             if (HttpUtil.getContentLength(request, 0L) > answering.bodyBytesMax()) {
                 throw Problems.tooLarge(answering.bodyBytesMax());
             }
             opened = answering;
-            held = memory.request(counted.lastUser());
             if (waits) {
                 channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
@@ -158,17 +144,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 answerAndClose(refused);
             }
         }
-    }
-
-    private String address() {
-        return channel.remoteAddress() instanceof InetSocketAddress from
-                ? InetAddresses.toUriString(from.getAddress())
-                : "";
-    }
-
-    private @Nullable SSLSession session() {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
-        return tls == null ? null : tls.engine().getSession();
     }
 
     private void receive(HttpContent content) {
@@ -182,7 +157,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 if (body.size() + bytes > opened.bodyBytesMax()) {
                     throw Problems.tooLarge(opened.bodyBytesMax());
                 }
-                held.take(bytes);
+                socket.takeMemory(bytes);
                 body.writeBytes(ByteBufUtil.getBytes(content.content()));
             } catch (RuntimeException e) {
                 refused = Problems.answer(e, head);
@@ -200,7 +175,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void forgetBody() {
-        held.end();
+        socket.releaseMemory();
         body = new ByteArrayOutputStream();
     }
 
@@ -232,7 +207,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             addHeaders(response.headers(), answer);
             HttpUtil.setTransferEncodingChunked(response, true);
             channel.writeAndFlush(response);
-            EventStream events = new EventStream(channel, closed);
+            EventStream events = new EventStream(channel, socket.closed());
             stream = events;
             answer.stream().accept(events);
             return;
@@ -278,8 +253,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         forgetBody();
         early.forEach(ReferenceCountUtil::release);
         early.clear();
-        counted.closed();
-        closed.complete(null);
     }
 
     @Override

@@ -4,11 +4,9 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.server.FieldCheck;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** A call of the API with JSON for its request and its response. Any thread. */
 final class JsonCall<Q, R> {
-    private static final FieldCheck FIELDS = new FieldCheck();
-
     private final ApiService.Unary<Q, R> call;
     private final MethodDescriptor descriptor;
     private final Message prototype;
@@ -72,10 +68,6 @@ final class JsonCall<Q, R> {
 
     @SuppressWarnings("unchecked")
     private CompletableFuture<Message> run(RequestContext context, Message request) {
-        String wrong = FIELDS.wrong(request);
-        if (wrong != null) {
-            throw Refusal.invalid(wrong);
-        }
         CompletableFuture<R> response = call.operation().run(context, (Q) request);
         if (call.method().isSafe()) { // writes nothing, so its outcome is never unknown
             response = response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Errors.ofRead(failure)));

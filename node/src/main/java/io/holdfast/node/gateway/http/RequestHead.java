@@ -4,45 +4,24 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.base.Utf8;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.gateway.ClientSocket;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a request says before its body.
  *
  * @param path as sent, without the query: characters may be percent-encoded
- * @param from address of the client
- * @param tls null if the connection is not encrypted
- * @param connection is told which users it serves
- * @param cancelled completes when the client has closed the connection
  */
 record RequestHead(
-        HttpMethod method,
-        String path,
-        Map<String, List<String>> query,
-        HttpHeaders headers,
-        String from,
-        @Nullable SSLSession tls,
-        UserConnections.Connection connection,
-        CompletableFuture<Void> cancelled) {
+        HttpMethod method, String path, Map<String, List<String>> query, HttpHeaders headers, ClientSocket socket) {
 
     /** @throws Refusal if the address is invalid */
-    static RequestHead of(
-            HttpMethod method,
-            String uri,
-            HttpHeaders headers,
-            String from,
-            @Nullable SSLSession tls,
-            UserConnections.Connection connection,
-            CompletableFuture<Void> cancelled) {
+    static RequestHead of(HttpMethod method, String uri, HttpHeaders headers, ClientSocket socket) {
         try {
             QueryStringDecoder decoder = new QueryStringDecoder(escaped(uri));
             // A request for the headers is answered like one for the whole page. The encoder omits the body.
@@ -51,10 +30,7 @@ record RequestHead(
                     decoder.rawPath(),
                     decoder.parameters(),
                     headers,
-                    from,
-                    tls,
-                    connection,
-                    cancelled);
+                    socket);
         } catch (IllegalArgumentException e) {
             throw Refusal.invalid("correct the address of the request: " + e.getMessage());
         }

@@ -6,16 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.Logins;
+import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Principal;
-import io.holdfast.node.security.Sessions;
 import io.holdfast.v1.ErrorReason;
 import io.netty.handler.codec.http.cookie.CookieHeaderNames.SameSite;
 import io.netty.handler.codec.http.cookie.DefaultCookie;
 import io.netty.handler.codec.http.cookie.ServerCookieEncoder;
-import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The session of a browser: POST logs a user in, GET says who is logged in, DELETE logs out. The browser keeps the session in a cookie that
@@ -26,15 +25,14 @@ final class SessionPages implements Pages {
     /** Browsers ignore larger ones. */
     private static final int COOKIE_CHARACTERS_MAX = 4_000;
 
-    private final NodeContext node;
+    private final GatewayContext gateway;
     private final Callers callers;
-    private final @Nullable Sessions sessions;
+    private final Logins logins;
 
-    /** @param sessions null if connections are not encrypted, and everybody may do everything */
-    SessionPages(NodeContext node, Callers callers, @Nullable Sessions sessions) {
-        this.node = node;
+    SessionPages(GatewayContext gateway, Callers callers, Logins logins) {
+        this.gateway = gateway;
         this.callers = callers;
-        this.sessions = sessions;
+        this.logins = logins;
     }
 
     @Override
@@ -45,7 +43,7 @@ final class SessionPages implements Pages {
             case "POST" ->
                 new Opened(
                         BODY_BYTES_MAX,
-                        body -> CompletableFuture.supplyAsync(() -> logIn(head, body), node.executor()));
+                        body -> CompletableFuture.supplyAsync(() -> logIn(head, body), gateway.executor()));
             default -> throw Problems.wrongMethod("DELETE, GET, POST");
         };
     }
@@ -64,14 +62,14 @@ final class SessionPages implements Pages {
     private Answer describe(Principal principal) {
         ObjectNode session = JsonNodeFactory.instance
                 .objectNode()
-                .put("secured", callers.isSecured())
+                .put("secured", logins.areRequired())
                 .put("user", principal.name())
-                .put("node", node.state().nodeId());
+                .put("node", gateway.catalog().nodeId());
         return Answer.json(session.toString().getBytes(UTF_8));
     }
 
     private Answer logIn(RequestHead head, byte[] body) {
-        if (sessions == null || !callers.isSecured()) {
+        if (!logins.areRequired()) {
             return describe(Principal.ANONYMOUS);
         }
         ObjectNode request = RequestJson.parse(body);
@@ -84,12 +82,11 @@ final class SessionPages implements Pages {
         if (!token.isEmpty()) {
             // Ends with the key or token, because it is the session.
             return describe(callers.of(head, "Bearer " + token).principal())
-                    .with("Set-Cookie", cookie(token, Sessions.DURATION.toSeconds()));
+                    .with("Set-Cookie", cookie(token, Logins.SESSION_DURATION.toSeconds()));
         }
-        String pair = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
-        Principal principal = callers.of(head, "Basic " + pair).principal();
-        return describe(principal)
-                .with("Set-Cookie", cookie(sessions.create(principal.name()), Sessions.DURATION.toSeconds()));
+        Caller caller = callers.of(head, Logins.basic(user, password));
+        return describe(caller.principal())
+                .with("Set-Cookie", cookie(logins.newSession(caller), Logins.SESSION_DURATION.toSeconds()));
     }
 
     /** Removes a field and returns its text; empty if it is missing. */

@@ -3,11 +3,9 @@ package io.holdfast.node.gateway.http;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.ParentPartition;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.LogServiceGrpc;
@@ -42,7 +40,7 @@ final class TopicFollow {
     private static final int ROUND_SECONDS = 5;
     private static final long RETRY_MS_MIN = 500;
 
-    private final NodeContext node;
+    private final GatewayContext gateway;
     private final Operation<ReadRequest, ReadResponse> read;
     private final Operation<LookupOffsetsRequest, LookupOffsetsResponse> lookup;
     private final RequestContext context;
@@ -63,24 +61,23 @@ final class TopicFollow {
      * @param chosen partitions; empty for all, also those that are added later
      */
     TopicFollow(
-            NodeContext node,
-            GatewayOperations operations,
+            GatewayContext gateway,
             RequestContext context,
             String topic,
             Positions positions,
             Set<Integer> chosen,
             MessageJson json,
             EventStream stream) {
-        this.node = node;
-        this.read = operations.unary(LogServiceGrpc.getReadMethod());
-        this.lookup = operations.unary(LogServiceGrpc.getLookupOffsetsMethod());
+        this.gateway = gateway;
+        this.read = gateway.operations().unary(LogServiceGrpc.getReadMethod());
+        this.lookup = gateway.operations().unary(LogServiceGrpc.getLookupOffsetsMethod());
         this.context = context;
         this.topic = topic;
         this.positions = positions;
         this.chosen = chosen;
         this.json = json;
         this.stream = stream;
-        this.inOrder = MoreExecutors.newSequentialExecutor(node.executor());
+        this.inOrder = MoreExecutors.newSequentialExecutor(gateway.executor());
     }
 
     /** @throws Refusal if these are too many partitions for one client */
@@ -93,7 +90,7 @@ final class TopicFollow {
 
     /** Any thread. */
     void start() {
-        ScheduledFuture<?> rounds = node.timer()
+        ScheduledFuture<?> rounds = gateway.timer()
                 .scheduleWithFixedDelay(
                         () -> inOrder.execute(this::round), ROUND_SECONDS, ROUND_SECONDS, TimeUnit.SECONDS);
         stream.whenReady(() -> inOrder.execute(this::readAll));
@@ -114,8 +111,8 @@ final class TopicFollow {
         if (stream.isReady()) {
             stream.send(Event.HEARTBEAT);
         }
-        TopicRow row = node.state().image().topic(positions.topicId());
-        int known = row == null || !chosen.isEmpty() ? 0 : row.getAssignmentsCount();
+        TopicView view = gateway.catalog().find(context, positions.topicId());
+        int known = view == null || !chosen.isEmpty() ? 0 : view.partitionCount();
         for (int partition = 0; partition < known; partition++) {
             positions.next().putIfAbsent(partition, 0L); // added later, and read from its first record
         }
@@ -129,9 +126,9 @@ final class TopicFollow {
 
     private void readAll() {
         if (!ended && stream.isReady()) {
-            TopicRow row = node.state().image().topic(positions.topicId());
+            TopicView view = gateway.catalog().find(context, positions.topicId());
             positions.next().forEach((partition, offset) -> {
-                if (!reading.contains(partition) && mayRead(row, partition)) {
+                if (!reading.contains(partition) && mayRead(view, partition)) {
                     reading.add(partition);
                     read(partition, offset);
                 }
@@ -140,15 +137,15 @@ final class TopicFollow {
     }
 
     /** A partition that has taken keys from another one waits for the older records of these keys. */
-    private boolean mayRead(@Nullable TopicRow row, int partition) {
-        if (row == null
-                || partition >= row.getAssignmentsCount()
-                || !row.getAssignments(partition).hasParent()) {
+    private boolean mayRead(@Nullable TopicView view, int partition) {
+        TopicView.Parent parent = view == null ? null : view.parent(partition);
+        if (parent == null) {
             return true;
         }
-        ParentPartition parent = row.getAssignments(partition).getParent();
-        Long reached = positions.next().get(parent.getPartition());
-        return reached == null || (parent.hasEndOffset() && reached >= parent.getEndOffset());
+        Long reached = positions.next().get(parent.partition());
+        return reached == null
+                || (parent.endOffset().isPresent()
+                        && reached >= parent.endOffset().getAsLong());
     }
 
     private void read(int partition, long offset) {
@@ -258,7 +255,7 @@ final class TopicFollow {
     private void readLater(int partition, @Nullable Duration after) {
         reading.add(partition);
         long millis = Math.max(RETRY_MS_MIN, after == null ? 0 : after.toMillis());
-        node.timer()
+        gateway.timer()
                 .schedule(
                         () -> inOrder.execute(() -> {
                             reading.remove(partition);

@@ -4,16 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Ints;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.UserRow;
+import io.holdfast.node.gateway.ConnectionLogin;
+import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.request.Caller;
-import io.holdfast.node.security.UserAuthenticator;
-import io.holdfast.node.security.WrongPasswords;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import javax.security.sasl.SaslException;
@@ -32,24 +28,18 @@ final class KafkaSasl {
     private static final List<String> MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_512.mechanismName(), ScramMechanism.SCRAM_SHA_256.mechanismName(), PLAIN);
 
-    private final ClusterState state;
-    private final UserAuthenticator authenticator;
-    private final WrongPasswords wrongPasswords;
-    private final KafkaConnection connection;
+    private final ConnectionLogin login;
     /** Null unless the client has chosen SCRAM. */
     private @Nullable ScramMechanism scram;
     /** Null unless SCRAM waits for the client's last message. */
     private @Nullable ScramExchange exchange;
     /** After a handshake of version 0, the messages of the login come without Kafka's headers. */
     private boolean expectsBareMessage;
-    /** Null if there is no user with this name. */
-    private @Nullable UserRow user;
+    /** Of the user that the first message of SCRAM names. */
+    private Logins.@Nullable StoredPassword password;
 
-    KafkaSasl(ClusterState state, UserAuthenticator authenticator, KafkaConnection connection) {
-        this.state = state;
-        this.authenticator = authenticator;
-        this.wrongPasswords = authenticator.wrongPasswords();
-        this.connection = connection;
+    KafkaSasl(ConnectionLogin login) {
+        this.login = login;
     }
 
     SaslHandshakeResponseData handshake(SaslHandshakeRequestData request, short version) {
@@ -81,14 +71,13 @@ final class KafkaSasl {
     }
 
     private ScramCredential credential(String asked, String mechanism) {
-
-        user = state.image().users().get(asked);
-        var stored = authenticator.scramCredential(asked, user, mechanism);
+        Logins.StoredPassword stored = login.storedPassword(asked, mechanism);
+        password = stored;
         return new ScramCredential(
-                stored.getSalt().toByteArray(),
-                stored.getStoredKey().toByteArray(),
-                stored.getServerKey().toByteArray(),
-                stored.getIterations());
+                stored.salt().toByteArray(),
+                stored.storedKey().toByteArray(),
+                stored.serverKey().toByteArray(),
+                stored.iterations());
     }
 
     /** @throws Refusal if the client may succeed later. That closes the connection, so it tries again; after an answer, it gives up */
@@ -118,15 +107,10 @@ final class KafkaSasl {
                 exchange = ScramExchange.begin(mechanism, message, name -> credential(name, mechanism.mechanismName()));
                 return exchange.challenge().toBytes();
             }
-            wrongPasswords.check(connection.address(), begun.user());
-            byte[] answer = begun.finish(message);
-            wrongPasswords.right(connection.address(), begun.user());
-            connection.become(Caller.withPassword(Objects.requireNonNull(user), state));
-            return answer;
         } catch (SaslException | SaslAuthenticationException e) {
-            wrongPasswords.wrong(connection.address(), begun == null ? "" : begun.user());
-            throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, "check the user and the password");
+            throw login.unreadable();
         }
+        return login.byProof(Objects.requireNonNull(password), () -> begun.finish(message));
     }
 
     /** An identity that is ignored, the user and the password, with a zero before each of the two. */
@@ -135,7 +119,6 @@ final class KafkaSasl {
         if (parts.length != 3) {
             throw new SaslException("this is not PLAIN");
         }
-        String pair = parts[1] + ":" + parts[2];
-        connection.authenticate("Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8)));
+        login.by(Logins.basic(parts[1], parts[2]));
     }
 }

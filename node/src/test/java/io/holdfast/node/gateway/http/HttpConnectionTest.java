@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.v1.ErrorReason;
@@ -47,7 +48,7 @@ class HttpConnectionTest {
                         new HttpServerCodec(new HttpDecoderConfig()
                                 .setMaxInitialLineLength(200)
                                 .setMaxHeaderSize(500)),
-                        new HttpConnection(one, this::open, new UserConnections().opened(), memory, TIMEOUTS));
+                        new HttpConnection(new ClientSocket(one, new UserConnections(), memory), this::open, TIMEOUTS));
         one.pipeline().fireChannelActive();
         return one;
     }

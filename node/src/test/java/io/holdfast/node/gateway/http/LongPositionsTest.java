@@ -2,11 +2,11 @@ package io.holdfast.node.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsResponse;
@@ -62,20 +62,8 @@ class LongPositionsTest {
         for (int partition = 0; partition < Positions.PARTITIONS_MAX; partition++) {
             next.put(partition, partition == 0 ? 0 : Long.MAX_VALUE);
         }
-        NodeContext node = new NodeContext(
-                null,
-                new ClusterState("cluster", 1),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                channel.eventLoop(),
-                channel.eventLoop());
         new TopicFollow(
-                        node,
-                        operations,
+                        EmbeddedGateways.context(new ClusterState("cluster", 1), operations, channel.eventLoop()),
                         RequestContext.ofNode(1),
                         "topic",
                         new Positions(7, next),

@@ -7,27 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.Record;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class PlainRecordTest {
     private static RequestHead head(String query, String type) {
         DefaultHttpHeaders headers = new DefaultHttpHeaders();
         headers.set("Content-Type", type);
-        return RequestHead.of(
-                HttpMethod.POST,
-                "/v1/topics/a/records" + query,
-                headers,
-                "",
-                null,
-                new UserConnections().opened(),
-                new CompletableFuture<>());
+        return RequestHead.of(HttpMethod.POST, "/v1/topics/a/records" + query, headers, EmbeddedGateways.socket());
     }
 
     private static Record record(String query, byte[] body) {

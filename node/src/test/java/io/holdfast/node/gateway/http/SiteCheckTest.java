@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.gateway.EmbeddedGateways;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +27,7 @@ class SiteCheckTest {
         for (int i = 0; i < headers.length; i += 2) {
             all.set(headers[i], headers[i + 1]);
         }
-        return RequestHead.of(
-                method, "/v1/topics", all, "", null, new UserConnections().opened(), new CompletableFuture<>());
+        return RequestHead.of(method, "/v1/topics", all, EmbeddedGateways.socket());
     }
 
     @ParameterizedTest

@@ -3,11 +3,10 @@ package io.holdfast.node.gateway.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.gateway.EmbeddedGateways;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -20,8 +19,7 @@ class StaticFilesTest {
 
     private Answer get(String path, String knownTag) {
         HttpHeaders headers = new DefaultHttpHeaders().set("If-None-Match", knownTag);
-        RequestHead head = RequestHead.of(
-                HttpMethod.GET, path, headers, "", null, new UserConnections().opened(), new CompletableFuture<>());
+        RequestHead head = RequestHead.of(HttpMethod.GET, path, headers, EmbeddedGateways.socket());
         return files.open(head).answer().apply(new byte[0]).join();
     }
 

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
@@ -209,11 +209,8 @@ class TopicFollowSimulationTest {
             closed = new CompletableFuture<>();
             stream = new EventStream(channel, closed);
             reads = true;
-            NodeContext node = new NodeContext(
-                    null, state, null, null, null, null, null, null, channel.eventLoop(), channel.eventLoop());
             new TopicFollow(
-                            node,
-                            operations,
+                            EmbeddedGateways.context(state, operations, channel.eventLoop()),
                             RequestContext.ofNode(1),
                             "topic",
                             Positions.of(lastId),

@@ -5,28 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.Timer;
-import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.Caller;
-import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.Principal;
-import io.holdfast.node.request.RequestMemory;
-import io.holdfast.node.request.UserConnections;
-import io.holdfast.node.security.AccessGuard;
-import io.holdfast.node.security.AuditLog;
-import io.holdfast.node.security.UserAuthenticator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.Base64;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -36,49 +22,25 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that have not logged in to a secured cluster. */
+/** Clients that have not logged in. */
 class KafkaConnectionTest {
     private static final short VERSION = 8;
     private static final short HEADER_VERSION = 1;
-    private static final int MEMORY = 1 << 20;
 
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final ClusterState state = new ClusterState("cluster", 1);
-    private final UserAuthenticator authenticator = new UserAuthenticator(state, null, null, System::currentTimeMillis);
-    private final UserConnections users = new UserConnections();
-    private final RequestMemory memory = new RequestMemory(MEMORY);
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final KafkaConnection connection = connection(channel);
+    private KafkaConnection connection;
 
-    private KafkaConnection connection(EmbeddedChannel over) {
-        NodeContext node = new NodeContext(
-                null,
-                state,
-                null,
-                new AccessControl(state, true, new AuditLog(null)),
-                null,
-                null,
-                null,
-                null,
-                Runnable::run,
-                null);
-        AccessGuard guard = new AccessGuard(node.access(), state, Runnable::run, timer);
-        return new KafkaConnection(
-                over,
-                node,
-                null,
-                new GatewayOperations(guard),
-                authenticator,
-                users.opened(),
-                new ArrivalMemory(memory, Timer.of(timer)));
-    }
-
-    @AfterEach
-    void stop() {
-        timer.shutdownNow();
+    private EmbeddedGateways connect(boolean isSecured) {
+        EmbeddedGateways node = new EmbeddedGateways(isSecured);
+        node.connect(channel, opened -> {
+            connection = new KafkaConnection(opened, node.context, null);
+            return connection;
+        });
+        return node;
     }
 
     private static ByteBuf request(KafkaApi api, ApiMessage body) {
@@ -95,7 +57,7 @@ class KafkaConnectionTest {
 
     @Test
     void shouldAnswerNothingBeforeTheLogin() {
-        channel.pipeline().addLast(connection.frames(), connection);
+        connect(true);
         ByteBuf metadata = request(KafkaApi.METADATA, new MetadataRequestData().setTopics(null));
         channel.writeInbound(
                 Unpooled.buffer().writeInt(metadata.readableBytes()).writeBytes(metadata));
@@ -107,8 +69,7 @@ class KafkaConnectionTest {
     /** A fetch waits until the response to the one before has been sent. */
     @Test
     void shouldForgetAFetchThatWaitsWhenTheClientGoes() {
-        channel.pipeline().addLast(connection.frames(), connection);
-        connection.become(Caller.proven(Principal.ofNode(1)));
+        EmbeddedGateways node = connect(false);
         ByteBuf fetch = request(KafkaApi.FETCH, new FetchRequestData());
         ByteBuf both = Unpooled.buffer();
         for (int i = 0; i < 2; i++) {
@@ -117,45 +78,21 @@ class KafkaConnectionTest {
         channel.writeInbound(both); // the first fails here, which closes the connection
         channel.runPendingTasks();
         assertThat(channel.isOpen()).isFalse();
-        assertThat(memory.used()).isZero();
+        assertThat(node.memory.used()).isZero();
     }
 
-    @Test
-    void shouldNotKeepAConnectionThatNeverLogsIn() {
-        channel.freezeTime();
-        channel.pipeline().addLast(connection);
-        channel.pipeline().fireChannelActive();
-        channel.advanceTimeBy(29, TimeUnit.SECONDS);
-        channel.runPendingTasks();
-        assertThat(channel.isOpen()).isTrue();
-        channel.advanceTimeBy(2, TimeUnit.SECONDS);
-        channel.runPendingTasks();
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, KafkaFrames.BYTES_MAX + 1})
+    void shouldCloseAtOnceIfALengthIsOutsideTheLimits(int length) {
+        connect(false);
+        channel.writeInbound(Unpooled.buffer().writeInt(length));
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void shouldCountForTheLimitOfItsUser() {
-        users.limitBy(user -> 1);
-        Caller anna = Caller.proven(Principal.ofUser("anna"));
-        channel.pipeline().addLast(connection);
-        connection.become(anna);
-        KafkaConnection second = connection(new EmbeddedChannel());
-        assertThatThrownBy(() -> second.become(anna))
-                .isInstanceOf(Refusal.class)
-                .hasMessageContaining("connections");
-        channel.close();
-        second.become(anna);
-    }
-
-    /** The stream that writes its records belongs to the first user. */
-    @Test
-    void shouldNotChangeItsUser() {
-        connection.become(Caller.ANONYMOUS);
-        connection.become(Caller.proven(Principal.ofUser("anna")));
-        connection.become(Caller.proven(Principal.ofUser("anna")));
-        assertThatThrownBy(() -> connection.become(Caller.proven(Principal.ofUser("bert"))))
-                .isInstanceOf(Refusal.class)
-                .hasMessageContaining("another user");
+    void shouldNameTheLimitOfARequest() {
+        assertThatThrownBy(() -> KafkaFrames.readLength(Unpooled.buffer().writeInt(KafkaFrames.BYTES_MAX + 1)))
+                .hasMessageContaining("the limit is 104857600");
     }
 
     /**
@@ -164,6 +101,7 @@ class KafkaConnectionTest {
      */
     @Test
     void shouldRefuseAnAddressThatGuessesPasswordsByScram() {
+        connect(true);
         for (int i = 0; i < 10; i++) {
             assertThat(guess()).contains("check the user and the password");
         }

@@ -2,11 +2,10 @@ package io.holdfast.node.gateway.kafka.log;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.node.gateway.BatchStream;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.log.TimestampRules;
 import io.holdfast.node.request.Headers;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.BatchStored;
@@ -46,11 +45,12 @@ public final class KafkaProduce {
     /** How many more batches the current request may have. */
     private int batchesLeft;
 
-    public KafkaProduce(NodeContext node, GatewayOperations operations, Supplier<RequestContext> context) {
-        this.operations = operations;
+    public KafkaProduce(GatewayContext gateway, Supplier<RequestContext> context) {
+        this.operations = gateway.operations();
         this.context = context;
-        this.sequences = KafkaSequences.of(node.state());
-        this.pipelined = PipelinedBatches.of(node.state());
+        this.sequences = new KafkaSequences((partition, producerId, epoch) ->
+                gateway.partitions().nextSequence(context.get(), partition, producerId, epoch));
+        this.pipelined = PipelinedBatches.of(gateway.catalog(), context);
     }
 
     /** Completes with null if the client wants no answer. */
@@ -133,7 +133,7 @@ public final class KafkaProduce {
     private static PartitionProduceResponse add(
             PartitionProduceResponse before, ByteBuffer batch, PublishStreamResponse next) {
         if (next.hasError()) {
-            boolean isTimestamp = next.getError().containsMetadata(TimestampRules.REFUSED);
+            boolean isTimestamp = BatchStream.refusesTimestamp(next.getError());
             return before.setErrorCode(isTimestamp ? INVALID_TIMESTAMP : KafkaErrors.ofBatch(next.getError(), batch))
                     .setErrorMessage(next.getError().getMessage())
                     .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch

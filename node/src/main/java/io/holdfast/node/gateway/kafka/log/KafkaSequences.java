@@ -1,9 +1,5 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.partition.PartitionReplica;
-import io.holdfast.consensus.producer.ReplicaProducers;
-import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TopicPartition;
@@ -28,19 +24,6 @@ final class KafkaSequences {
 
     KafkaSequences(Expectation expectation) {
         this.expectation = expectation;
-    }
-
-    static KafkaSequences of(ClusterState state) {
-        return new KafkaSequences((partition, producerId, epoch) -> {
-            try {
-                PartitionReplica replica = state.replica(state.group(partition));
-                return replica == null
-                        ? 0
-                        : replica.component(ReplicaProducers.class).nextSequence(producerId, epoch);
-            } catch (Refusal e) {
-                return 0; // the batch is refused for the same reason
-            }
-        });
     }
 
     /** The place of a batch in its producer's order; null if the producer does not care. */

@@ -1,9 +1,10 @@
 package io.holdfast.node.gateway.kafka.log;
 
 import com.google.common.hash.Hashing;
-import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishStreamResponse;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The batches that idempotent producers send over one connection without waiting for results. Consecutive batches of a partition are a run.
@@ -56,17 +58,17 @@ final class PipelinedBatches {
         this.partitions = partitions;
     }
 
-    static PipelinedBatches of(ClusterState state) {
+    static PipelinedBatches of(Catalog catalog, Supplier<RequestContext> context) {
         return new PipelinedBatches(new Partitions() {
             @Override
             public boolean resumeProducers() {
-                return state.image().supports(2);
+                return catalog.supports(2);
             }
 
             @Override
             public boolean hasOneReplica(TopicPartition partition) {
-                TopicRow topic = state.image().topic(partition.getTopic());
-                return topic != null && topic.getReplicas() == 1;
+                TopicView topic = catalog.find(context.get(), partition.getTopic());
+                return topic != null && topic.replicas() == 1;
             }
         });
     }

@@ -1,4 +1,4 @@
-package io.holdfast.node.gateway.kafka;
+package io.holdfast.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class KafkaFramesTest {
+class IncomingFramesTest {
     private static final int MEMORY = 1600;
     /** Two of these do not fit the memory for large requests. */
     private static final int LARGE = 2000;
@@ -24,9 +24,9 @@ class KafkaFramesTest {
     private final ArrivalMemory memory = new ArrivalMemory(shared, (task, nanos) -> timed.add(task));
     private final List<Client> clients = new ArrayList<>();
 
-    private final class Client implements KafkaFrames.Receiver {
+    private final class Client implements IncomingFrames.Receiver {
         final EmbeddedChannel channel = new EmbeddedChannel();
-        final KafkaFrames frames = new KafkaFrames(channel, memory, this);
+        final IncomingFrames frames = new IncomingFrames(channel, memory, this);
         final List<byte[]> requests = new ArrayList<>();
         final List<RequestMemory.Request> held = new ArrayList<>();
         Principal user = Principal.ANONYMOUS;
@@ -61,6 +61,11 @@ class KafkaFramesTest {
 
         boolean isRead() {
             return channel.config().isAutoRead();
+        }
+
+        @Override
+        public int frameBytes(ByteBuf head) {
+            return head.readableBytes() < Integer.BYTES ? 0 : head.readInt();
         }
 
         @Override
@@ -175,9 +180,7 @@ class KafkaFramesTest {
     }
 
     @Test
-    void shouldRefuseRequestsAboveTheLimits() {
-        assertThatThrownBy(() -> new Client().begin(KafkaFrames.BYTES_MAX + 1))
-                .hasMessageContaining("the limit is 104857600");
+    void shouldRefuseALargeRequestOfAClientWithoutCredentials() {
         Client stranger = new Client();
         stranger.isKnown = false;
         assertThatThrownBy(() -> stranger.begin(70_000)).hasMessageContaining("without credentials");

@@ -1,4 +1,4 @@
-package io.holdfast.node.gateway.kafka;
+package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reserves memory for requests before they are read. Kafka's protocol cannot refuse a request that was not read, and its clients repeat the
+ * Reserves memory for requests before they are read. Most protocols cannot refuse a request that was not read, and their clients repeat the
  * same burst on a new connection. So a request waits for memory, in the order of arrival. Large requests have memory of their own: a single
  * one could take all that the node has for the others. Any thread.
  */
@@ -22,7 +22,7 @@ final class ArrivalMemory {
     private static final int LARGE_PART = 16;
     /** Size of the memory for large requests, in multiples of the shared one. */
     private static final int LARGE_FACTOR = 2;
-    /** Other protocols release memory without notice. */
+    /** gRPC and HTTP release memory without notice. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Timer timer;

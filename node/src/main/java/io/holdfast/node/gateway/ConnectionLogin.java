@@ -1,0 +1,115 @@
+package io.holdfast.node.gateway;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.Principal;
+import io.holdfast.v1.ErrorReason;
+import java.util.Objects;
+import javax.security.sasl.SaslException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user of a connection whose client logs in once. Until then, the client is known by its certificate, or anonymous. A login that fails
+ * throws a {@link Refusal}: UNAUTHENTICATED if the credentials are wrong, another reason if the client may succeed later. Any thread.
+ */
+public final class ConnectionLogin {
+    private final ClientSocket socket;
+    private final Logins logins;
+    private volatile @Nullable Caller caller;
+
+    /** Checks the client's last message of SCRAM, and returns the server's. */
+    @FunctionalInterface
+    public interface Proof {
+        /** @throws SaslException if the message does not prove that the client knows the password */
+        byte[] check() throws SaslException;
+    }
+
+    ConnectionLogin(ClientSocket socket, Logins logins) {
+        this.socket = socket;
+        this.logins = logins;
+    }
+
+    /** Whether the cluster checks users. */
+    public boolean isRequired() {
+        return logins.areRequired();
+    }
+
+    /** @param authorization as in HTTP: {@link Logins#basic}, or {@code Bearer} and an API key or a token */
+    public void by(String authorization) {
+        become(logins.identify(socket, authorization));
+    }
+
+    /**
+     * The first step of a login by SCRAM.
+     *
+     * @param mechanism such as {@code SCRAM-SHA-256}
+     */
+    public Logins.StoredPassword storedPassword(String user, String mechanism) {
+        return logins.storedPassword(user, mechanism);
+    }
+
+    /**
+     * The last step of a login by SCRAM.
+     *
+     * @param proof is not called if the client has sent too many wrong ones
+     * @return what the proof returns
+     */
+    public byte[] byProof(Logins.StoredPassword password, Proof proof) {
+        logins.checkMayTry(socket, password);
+        byte[] answer;
+        try {
+            answer = proof.check();
+        } catch (SaslException e) {
+            throw logins.failed(socket, password.user());
+        }
+        become(logins.proved(socket, password));
+        return answer;
+    }
+
+    /** Counts a login that cannot be read as a wrong password, and returns its refusal. */
+    public Refusal unreadable() {
+        return logins.failed(socket, "");
+    }
+
+    /** @throws Refusal if the user has too many connections, or another user has logged in before: its requests may still be under way */
+    synchronized void become(Caller found) {
+        Caller before = caller;
+        if (before != null
+                && before.principal().kind() != Principal.Kind.ANONYMOUS
+                && !before.principal().equals(found.principal())) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAUTHENTICATED,
+                    "open a new connection: another user has logged in on this one");
+        }
+        socket.usedBy(found.principal());
+        caller = found;
+    }
+
+    /** @throws Refusal if the user of the client's certificate has too many connections */
+    Caller caller() {
+        Caller known = caller;
+        return known == null ? byCertificate() : known;
+    }
+
+    /** With the lock, so that it never replaces a login that happens at the same time. */
+    private synchronized Caller byCertificate() {
+        if (caller == null) {
+            become(logins.identify(socket, null));
+        }
+        return Objects.requireNonNull(caller);
+    }
+
+    /** @throws Refusal if the client has not proved who it is, as far as the cluster requires it */
+    public void check() {
+        logins.checkKnown(caller());
+    }
+
+    boolean isKnown() {
+        try {
+            check();
+            return true;
+        } catch (Refusal e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.holdfast.node.gateway;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.security.UserRates;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection that belongs to one user, in any protocol. It closes if the client does not log in. It reads a request when there is memory
+ * for it, and reads nothing while much is unanswered or a request waits for the limits of its user. Responses are sent in the order of
+ * their requests. Any thread, unless a method says otherwise.
+ */
+public final class GatewayConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayConnection.class);
+    private static final int UNANSWERED_MAX = 64;
+    private static final long UNANSWERED_BYTES_MAX = 16 << 20;
+    /** By then, a client must have logged in. Others could keep it from connecting with connections that do nothing. */
+    private static final int LOGIN_SECONDS_MAX = 30;
+
+    private final ClientSocket socket;
+    private final Channel channel;
+    private final ConnectionLogin login;
+    private final UserRates rates;
+    private final Executor inOrder;
+    private final IncomingFrames frames;
+    private final Protocol protocol;
+    /** Completes when the last request may begin. */
+    private volatile CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
+
+    // On the event loop.
+    private final Deque<ClientRequest> unanswered = new ArrayDeque<>();
+    private long unansweredBytes;
+
+    /** What a gateway does with one connection. An exception closes the connection. */
+    public interface Protocol {
+        /**
+         * Finds the size of the next frame, and refuses one above the protocol's limit. On the event loop.
+         *
+         * @param head the first bytes that have arrived. Bytes that this method reads, such as a length, do not belong to the frame
+         * @return 0 if more bytes are needed
+         */
+        int frameBytes(ByteBuf head);
+
+        /** Takes the next request, on {@link GatewayConnection#inOrder}. Must not block. */
+        void receive(ClientRequest request);
+
+        /** The connection has closed, and each request that had arrived has begun. On {@link GatewayConnection#inOrder}. */
+        void closed();
+    }
+
+    /**
+     * What a request takes from the limits of its user.
+     *
+     * @param publishedBytes 0 if it writes no records
+     * @param consumes whether it reads records
+     * @param outlivesConnection whether it keeps waiting after the connection has closed, because its client will not repeat it
+     */
+    public record Usage(int publishedBytes, boolean consumes, boolean outlivesConnection) {}
+
+    /** Takes over the channel of the socket. */
+    GatewayConnection(
+            ClientSocket socket,
+            Gateway gateway,
+            Logins logins,
+            UserRates rates,
+            ArrivalMemory memory,
+            Executor executor) {
+        this.socket = socket;
+        this.channel = socket.channel();
+        this.login = new ConnectionLogin(socket, logins);
+        this.rates = rates;
+        this.inOrder = MoreExecutors.newSequentialExecutor(executor);
+        Events events = new Events();
+        this.frames = new IncomingFrames(channel, memory, events);
+        this.protocol = gateway.connected(this);
+        channel.pipeline().addLast(frames, events);
+    }
+
+    /** For what the node sends unasked, the protocol writes to its channel. */
+    public ClientSocket socket() {
+        return socket;
+    }
+
+    public ConnectionLogin login() {
+        return login;
+    }
+
+    /** Runs the tasks of this connection, one at a time. They must not block. */
+    public Executor inOrder() {
+        return inOrder;
+    }
+
+    /** The context of a call that begins now. The operation applies the limits of the user. */
+    public RequestContext context() {
+        return socket.context(login.caller());
+    }
+
+    /** The context of a call that is part of a request that {@link #admit} has started. It counts for no limit again. */
+    public RequestContext admittedContext() {
+        return socket.context(login.caller(), true);
+    }
+
+    /**
+     * Applies the limits of the user to a whole request, for protocols in which one request makes many calls. Starts the request after the
+     * earlier ones, when the limits permit it. Both this method and {@code start} run on {@link #inOrder}.
+     *
+     * @throws Refusal if the client has not logged in
+     */
+    public void admit(ClientRequest request, Usage usage, Runnable start) {
+        login.check();
+        RequestContext waiting = usage.outlivesConnection ? context().until(new CompletableFuture<>()) : context();
+        admitted = admitted.thenCompose(ok -> rates.admit(waiting, usage.publishedBytes, usage.consumes))
+                .handle((ok, failure) -> {
+                    if (failure == null) {
+                        inOrder.execute(start);
+                    } else {
+                        request.response().completeExceptionally(failure);
+                    }
+                    return null;
+                });
+        if (!admitted.isDone()) {
+            readIfPossible();
+            admitted.whenComplete((ok, failure) -> readIfPossible());
+        }
+    }
+
+    private void readIfPossible() {
+        channel.eventLoop().execute(frames::resume);
+    }
+
+    /**
+     * Completes when the limits of the user permit the response to a request that {@link #admit} has started.
+     *
+     * @param areLeased whether the records are leased to the client
+     */
+    public CompletableFuture<Void> deliver(int recordBytes, boolean areLeased) {
+        return rates.deliver(context(), recordBytes, areLeased);
+    }
+
+    private void run(ClientRequest request) {
+        try {
+            protocol.receive(request);
+        } catch (RuntimeException | Error e) { // whatever it is, the client must not wait
+            request.response().completeExceptionally(e);
+        } finally {
+            request.bytes().release();
+        }
+    }
+
+    /** Sends what is ready, as far as the client reads it. On the event loop. */
+    private void send() {
+        while (!unanswered.isEmpty() && unanswered.peek().response().isDone() && channel.isWritable()) {
+            ClientRequest request = unanswered.remove();
+            unansweredBytes -= request.size();
+            try {
+                ByteBuf response = request.response().join();
+                if (response != null) {
+                    channel.write(response).addListener(written -> {
+                        if (written.isSuccess()) {
+                            request.sent().complete(null);
+                        }
+                    });
+                }
+            } catch (RuntimeException e) {
+                close(e);
+                return;
+            }
+        }
+        channel.flush();
+        frames.resume();
+    }
+
+    private void close(Throwable cause) {
+        LOG.info("closing the connection of {}: {}", channel.remoteAddress(), cause.toString());
+        LOG.debug("the cause", cause);
+        channel.close();
+    }
+
+    /** What happens on the event loop. */
+    private final class Events extends ChannelInboundHandlerAdapter implements IncomingFrames.Receiver {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            Future<?> deadline =
+                    channel.eventLoop().schedule(this::closeIfUnknown, LOGIN_SECONDS_MAX, TimeUnit.SECONDS);
+            socket.closed().thenRun(() -> deadline.cancel(false));
+        }
+
+        private void closeIfUnknown() {
+            if (!login.isKnown()) {
+                channel.close();
+            }
+        }
+
+        @Override
+        public int frameBytes(ByteBuf head) {
+            return protocol.frameBytes(head);
+        }
+
+        @Override
+        public boolean isKnown() {
+            return login.isKnown();
+        }
+
+        @Override
+        public Principal sender() {
+            return socket.lastUser();
+        }
+
+        /** While a request waits for the limits of its user, others must not use up the memory for all gateways. */
+        @Override
+        public boolean wantsMore() {
+            return admitted.isDone() && unanswered.size() < UNANSWERED_MAX && unansweredBytes < UNANSWERED_BYTES_MAX;
+        }
+
+        @Override
+        public void receive(ByteBuf bytes, RequestMemory.Request held) {
+            ClientRequest request = new ClientRequest(
+                    bytes, bytes.readableBytes(), new CompletableFuture<>(), new CompletableFuture<>());
+            unanswered.add(request);
+            unansweredBytes += request.size();
+            inOrder.execute(() -> run(request));
+            request.response().whenComplete((response, failure) -> {
+                held.end();
+                channel.eventLoop().execute(GatewayConnection.this::send);
+            });
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            send();
+        }
+
+        /** Requests that have arrived still begin: a producer that wants no answers closes without waiting for them. */
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            inOrder.execute(() -> admitted.whenCompleteAsync((ok, failure) -> protocol.closed(), inOrder));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            close(cause);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.holdfast.node.gateway;
+
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UserConnections;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the ports of all gateways share.
+ *
+ * @param tls null: connections are not encrypted. With {@code security.plaintext: accept}, each client chooses
+ * @param users counts their connections
+ * @param memory for the requests of all connections
+ */
+public record GatewayPorts(NodeConfig config, @Nullable SslContext tls, UserConnections users, RequestMemory memory) {
+    /**
+     * Starts to listen.
+     *
+     * @param protocol names the threads
+     * @param setting names the port in error messages
+     * @param handlers adds the handlers of the protocol to a new connection
+     */
+    public GatewayPort open(String protocol, int port, Setting setting, Consumer<ClientSocket> handlers)
+            throws IOException {
+        return new GatewayPort(
+                protocol,
+                config,
+                port,
+                setting,
+                tls,
+                channel -> handlers.accept(new ClientSocket(channel, users, memory)));
+    }
+}

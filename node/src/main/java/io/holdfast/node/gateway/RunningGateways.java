@@ -1,0 +1,53 @@
+package io.holdfast.node.gateway;
+
+import io.holdfast.consensus.Timer;
+import io.holdfast.node.security.UserRates;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The gateways whose ports are set. Started and stopped by one thread. */
+public final class RunningGateways implements Closeable {
+    private final GatewayContext context;
+    private final Logins logins;
+    private final UserRates rates;
+    private final GatewayPorts ports;
+    private final ArrivalMemory arrivals;
+    private final List<Gateway> gateways = new ArrayList<>();
+    private final List<GatewayPort> open = new ArrayList<>();
+
+    public RunningGateways(GatewayContext context, Logins logins, UserRates rates, GatewayPorts ports) {
+        this.context = context;
+        this.logins = logins;
+        this.rates = rates;
+        this.ports = ports;
+        this.arrivals = new ArrivalMemory(ports.memory(), Timer.of(context.timer()));
+    }
+
+    /** Starts a gateway and opens its port, unless the port is off. */
+    public void start(Gateway.Registration registration) throws IOException {
+        String name = registration.port().gateway();
+        int port = ports.config().gatewayPort(name);
+        if (port > 0) {
+            Gateway gateway = registration.start().apply(context);
+            gateways.add(gateway);
+            open.add(ports.open(name, port, registration.port(), socket -> serve(gateway, socket)));
+        }
+    }
+
+    private void serve(Gateway gateway, ClientSocket socket) {
+        new GatewayConnection(socket, gateway, logins, rates, arrivals, context.executor());
+    }
+
+    /** See {@link Gateway#drain}. */
+    public void drain() {
+        gateways.forEach(Gateway::drain);
+    }
+
+    @Override
+    public void close() {
+        open.forEach(GatewayPort::close);
+        gateways.forEach(Gateway::close);
+    }
+}

@@ -1,0 +1,26 @@
+package io.holdfast.node.gateway.kafka;
+
+import io.holdfast.node.gateway.Gateway;
+import io.holdfast.node.gateway.GatewayConnection;
+import io.holdfast.node.gateway.GatewayContext;
+
+/** Serves clients that speak Kafka's protocol. */
+public final class KafkaGateway implements Gateway {
+    private final GatewayContext gateway;
+    private final KafkaCalls calls;
+
+    public KafkaGateway(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.calls = new KafkaCalls(gateway);
+    }
+
+    @Override
+    public GatewayConnection.Protocol connected(GatewayConnection connection) {
+        return new KafkaConnection(connection, gateway, calls);
+    }
+
+    @Override
+    public void close() {
+        calls.close();
+    }
+}
