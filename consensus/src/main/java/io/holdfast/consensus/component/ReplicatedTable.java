@@ -1,5 +1,6 @@
 package io.holdfast.consensus.component;
 
+import io.holdfast.internal.v1.BatchHeader;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.holdfast.internal.v1.TransactionEnd;
@@ -31,6 +32,13 @@ public interface ReplicatedTable {
      * table is asked twice for the same changes.
      */
     void store(ComponentRows rows, Update checkpoint) throws IOException;
+
+    /**
+     * Called for each batch that is appended to the log, before the next batch of its entry is decided. Called often, so it must be quick.
+     *
+     * @param records fewer than the batch has if its first ones were stored before
+     */
+    default void batchAppended(BatchHeader batch, long firstOffset, int records) {}
 
     /** Called when the partition's log has a new start offset. */
     default void logTrimmed(long startOffset) {}

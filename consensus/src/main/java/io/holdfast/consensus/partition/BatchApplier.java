@@ -133,9 +133,6 @@ final class BatchApplier {
             for (int i = 0; i < ids.size(); i++) {
                 dedup.add(ids.get(i), nowMs, endOfLog + i, null);
             }
-            if (batch.hasTransaction()) {
-                transactions.appended(batch.getTransaction(), endOfLog, batch.getRecordCount() - skip);
-            }
             return appended(endOfLog, skip);
         }
         SchedulePosition position = schedule.add(

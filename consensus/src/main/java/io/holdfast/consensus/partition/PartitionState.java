@@ -43,6 +43,9 @@ final class PartitionState {
     private final CheckpointRows rows;
     private final long rowsGeneration;
     private final Map<Integer, ReplicatedTable> tables = new HashMap<>();
+    /** The same tables, in the order in which they get notices. */
+    private final List<ReplicatedTable> inOrder = new ArrayList<>();
+
     private final OpenTransactions transactions;
     private final BatchApplier admission;
     private long nowMs;
@@ -55,6 +58,7 @@ final class PartitionState {
         rowsGeneration = checkpoint.getRowsGeneration();
         for (TableType<?> type : PartitionComponents.TABLES) {
             tables.put(type.id(), type.loader().load(rows.of(type, rowsGeneration)));
+            inOrder.add(table(type));
         }
         transactions = table(OpenTransactions.TYPE);
         admission = new BatchApplier(
@@ -117,7 +121,7 @@ final class PartitionState {
                 long needed = table(QueueTable.TYPE).needed(command.getTrim().getQueueGroupIdsList());
                 log.trim(Math.min(
                         command.getTrim().getBeforeOffset(), Math.min(needed, stableOffset(log.nextOffset()))));
-                tables.values().forEach(table -> table.logTrimmed(log.startOffset()));
+                inOrder.forEach(table -> table.logTrimmed(log.startOffset()));
             }
             case SPLIT -> {
                 if (command.getSplit().getVersion() > split.getVersion()) {
@@ -177,6 +181,9 @@ final class PartitionState {
                 int skip = result.getAlreadyStored();
                 int count = batch.getRecordCount() - skip;
                 accepted.add(new AcceptedBatch(position, batch.getSize(), count, skip, batch.getCrc()));
+                for (ReplicatedTable table : inOrder) {
+                    table.batchAppended(batch, offset, count);
+                }
                 offset += count;
             }
             position += batch.hasScheduled() ? 0 : batch.getSize();
@@ -195,9 +202,9 @@ final class PartitionState {
             if (!aborted.isEmpty()) {
                 log.remove(aborted);
             }
-            for (TableType<?> type : PartitionComponents.TABLES) {
-                aborted.forEach(range -> table(type).recordsAborted(range.from(), range.until()));
-                table(type).transactionEnded(end, entry);
+            for (ReplicatedTable table : inOrder) {
+                aborted.forEach(range -> table.recordsAborted(range.from(), range.until()));
+                table.transactionEnded(end, entry);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.transaction;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
@@ -72,6 +73,13 @@ public final class OpenTransactions implements ReplicatedTable, Transactions {
             opened(stamp);
         }
         return isAccepted;
+    }
+
+    @Override
+    public void batchAppended(BatchHeader batch, long firstOffset, int records) {
+        if (batch.hasTransaction()) {
+            appended(batch.getTransaction(), firstOffset, records);
+        }
     }
 
     /** Adds records at the end of the log to a transaction that the partition {@link #accepts}. */

@@ -338,8 +338,8 @@ public final class PartitionLog implements Closeable {
     }
 
     /**
-     * The offset after the last record before {@code untilOffset} that exists, or {@link #startOffset} if there is none. At the end of a
-     * log that is being written to, it reads no file.
+     * The offset after the last record before {@code untilOffset} that exists, or {@link #startOffset} if there is none. A batch of
+     * which only some records were removed may count whole. At the end of a log that is being written to, it reads no file.
      */
     public long recordsEnd(long untilOffset) throws IOException {
         return reader.recordsEnd(untilOffset);

@@ -290,6 +290,10 @@ class PartitionLogSimulationTest {
                 }
             }
             assertThat(Batches.readAll(log, 1 + random.nextInt(2000))).isEqualTo(expected);
+            // A rewritten batch still covers the offsets of removed records at its end, which has fewer than 4.
+            int until = Math.max(modelStart, model.size() - (int) applied % 30);
+            long end = Math.max(modelStart, gone.previousClearBit(until - 1) + 1);
+            assertThat(log.recordsEnd(until)).isBetween(end, Math.min(until, end + 3));
             for (Entry entry : entries.values()) {
                 if (entry.batch != null) {
                     try {
