@@ -79,6 +79,23 @@ final class KeyRanges {
         return versions.getOrDefault(partition, 0L);
     }
 
+    /** The partitions that have given keys to another one. */
+    List<Integer> parents() {
+        return splitOff.values().stream().map(SplitOff::getParent).distinct().toList();
+    }
+
+    /**
+     * Whether an open transaction holds back older records of a partition's keys.
+     *
+     * @param latest the end of each of the {@link #parents}, for readers
+     */
+    boolean isHeldBack(int partition, Map<Integer, Long> latest) {
+        SplitOff from = splitOff.get(partition);
+        return from != null
+                && (latest.getOrDefault(from.getParent(), Long.MAX_VALUE) < from.getParentEnd()
+                        || (from.getParent() < partition && isHeldBack(from.getParent(), latest)));
+    }
+
     /** Where older records of a partition's keys are; null if they are all in the partition. */
     @Nullable
     SplitOff splitOff(int partition) {

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -72,23 +74,28 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
         KeyRanges ranges = known.topicId() == topicId ? known : KeyRanges.of(List.of());
         List<Integer> wanted =
                 only == null ? IntStream.range(0, partitions).boxed().toList() : List.of(only);
+        // The end of a partition is its start while older records of its keys are held back in another one.
+        Set<Integer> heldBack = new HashSet<>();
         if (hasEnd(settings)) {
-            List<Long> ends = topics.offsets(
-                    wanted.stream().map(this::partition).toList(),
-                    Objects.requireNonNullElse(settings.until(), Position.latest()));
-            for (int i = 0; i < wanted.size(); i++) {
-                streams.add(maker.make(settings, wanted.get(i), ends.get(i)));
+            Position until = Objects.requireNonNullElse(settings.until(), Position.latest());
+            Map<Integer, Long> ends = offsets(topics, wanted, until);
+            for (int partition : wanted) {
+                boolean isHeldBack = until == Position.latest() && ranges.isHeldBack(partition, ends);
+                streams.add(maker.make(settings, partition, isHeldBack ? 0 : ends.getOrDefault(partition, 0L)));
             }
         } else {
+            if (only == null && settings.from() == Position.latest()) {
+                heldBack.addAll(heldBack(topics, ranges));
+            }
             // A new partition has no keys yet. It is found when it gets some.
             Set<Integer> withKeys = new HashSet<>(ranges.partitions());
             wanted.stream()
                     .filter(partition -> only != null || withKeys.isEmpty() || withKeys.contains(partition))
-                    .forEach(partition -> streams.add(maker.make(settings, partition, Long.MAX_VALUE)));
+                    .forEach(partition -> streams.add(maker.make(heldBack.contains(partition) ? fromEarliest() : settings, partition, Long.MAX_VALUE)));
         }
         open.set(streams.size());
         boolean inOrder = only == null && settings.from() != Position.latest();
-        streams.forEach(stream -> gates.add(stream, inOrder ? ranges.splitOff(stream.partition()) : null));
+        streams.forEach(stream -> gates.add(stream, inOrder || heldBack.contains(stream.partition()) ? ranges.splitOff(stream.partition()) : null));
         if (only == null && !hasEnd(settings)) {
             routes.onChange(routesChanged);
             timer.execute(this::discover);
@@ -98,6 +105,26 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
                 ALIVE_CHECK_SECONDS,
                 ALIVE_CHECK_SECONDS,
                 TimeUnit.SECONDS);
+    }
+
+    private Map<Integer, Long> offsets(TopicAdmin topics, List<Integer> partitions, Position at) {
+        List<Long> found = topics.offsets(partitions.stream().map(this::partition).toList(), at);
+        return IntStream.range(0, partitions.size()).boxed().collect(Collectors.toMap(partitions::get, found::get));
+    }
+
+    /** A reader that accepts any replica must start without a leader, so it does not ask. */
+    private List<Integer> heldBack(TopicAdmin topics, KeyRanges ranges) {
+        if (ranges.parents().isEmpty() || settings.mode().equals(ReadMode.any())) {
+            return List.of();
+        }
+        Map<Integer, Long> latest = offsets(topics, ranges.parents(), Position.latest());
+        return ranges.partitions().stream()
+                .filter(partition -> ranges.isHeldBack(partition, latest))
+                .toList();
+    }
+
+    private ReaderSettings fromEarliest() {
+        return settings.toBuilder().from(Position.earliest()).build();
     }
 
     private static boolean hasEnd(ReaderSettings settings) {
@@ -128,7 +155,7 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
         for (int partition : ranges.partitions()) {
             if (!closed && streams.stream().noneMatch(stream -> stream.partition() == partition)) {
                 PartitionStream stream = maker.make(
-                        settings.toBuilder().from(Position.earliest()).build(), partition, Long.MAX_VALUE);
+                        fromEarliest(), partition, Long.MAX_VALUE);
                 streams.add(stream);
                 open.incrementAndGet();
                 gates.add(stream, ranges.splitOff(partition));
