@@ -1,11 +1,10 @@
 package io.holdfast.client;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
@@ -15,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,11 +91,13 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
             Set<Integer> withKeys = new HashSet<>(ranges.partitions());
             wanted.stream()
                     .filter(partition -> only != null || withKeys.isEmpty() || withKeys.contains(partition))
-                    .forEach(partition -> streams.add(maker.make(heldBack.contains(partition) ? fromEarliest() : settings, partition, Long.MAX_VALUE)));
+                    .forEach(partition -> streams.add(maker.make(
+                            heldBack.contains(partition) ? fromEarliest() : settings, partition, Long.MAX_VALUE)));
         }
         open.set(streams.size());
         boolean inOrder = only == null && settings.from() != Position.latest();
-        streams.forEach(stream -> gates.add(stream, inOrder || heldBack.contains(stream.partition()) ? ranges.splitOff(stream.partition()) : null));
+        streams.forEach(stream -> gates.add(
+                stream, inOrder || heldBack.contains(stream.partition()) ? ranges.splitOff(stream.partition()) : null));
         if (only == null && !hasEnd(settings)) {
             routes.onChange(routesChanged);
             timer.execute(this::discover);
@@ -108,7 +110,8 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
     }
 
     private Map<Integer, Long> offsets(TopicAdmin topics, List<Integer> partitions, Position at) {
-        List<Long> found = topics.offsets(partitions.stream().map(this::partition).toList(), at);
+        List<Long> found =
+                topics.offsets(partitions.stream().map(this::partition).toList(), at);
         return IntStream.range(0, partitions.size()).boxed().collect(Collectors.toMap(partitions::get, found::get));
     }
 
@@ -154,8 +157,7 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
         }
         for (int partition : ranges.partitions()) {
             if (!closed && streams.stream().noneMatch(stream -> stream.partition() == partition)) {
-                PartitionStream stream = maker.make(
-                        fromEarliest(), partition, Long.MAX_VALUE);
+                PartitionStream stream = maker.make(fromEarliest(), partition, Long.MAX_VALUE);
                 streams.add(stream);
                 open.incrementAndGet();
                 gates.add(stream, ranges.splitOff(partition));

@@ -30,6 +30,27 @@ class RecordBatchTest {
         assertSame(batch.records(PLAIN_MAX), records);
     }
 
+    @Test
+    void shouldClearOnlyTheTransactionalAttributeOfAnUndamagedBatch() {
+        ByteBuffer plain = encode(Compression.LZ4, randomRecords(new Random(3), 5));
+        RecordBatch marked = withAttribute(plain, 0x10);
+        assertThatThrownBy(marked::verify).hasMessageContaining("attributes");
+
+        assertThat(marked.withoutTransactional().bytes()).isEqualTo(plain);
+        assertThatThrownBy(withAttribute(plain, 0x30).withoutTransactional()::verify)
+                .as("a marker record")
+                .hasMessageContaining("attributes");
+        marked.bytes().putLong(RecordBatch.BASE_TIMESTAMP_AT, -7);
+        assertThatThrownBy(marked.withoutTransactional()::verify).hasMessageContaining("checksum");
+    }
+
+    private static RecordBatch withAttribute(ByteBuffer batch, int bits) {
+        ByteBuffer copy =
+                ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+        copy.putShort(RecordBatch.ATTRIBUTES_AT, (short) (copy.getShort(RecordBatch.ATTRIBUTES_AT) | bits));
+        return new RecordBatch(copy.putInt(RecordBatch.CRC_AT, RecordBatch.computeCrc(copy)));
+    }
+
     @ParameterizedTest
     @EnumSource(Compression.class)
     void shouldBeReadableByTheReferenceImplementation(Compression compression) throws Exception {

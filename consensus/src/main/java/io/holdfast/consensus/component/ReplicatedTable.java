@@ -1,8 +1,8 @@
 package io.holdfast.consensus.component;
 
-import io.holdfast.internal.v1.BatchHeader;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.holdfast.consensus.transaction;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.component.Transactions;
+import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.EndedTransactionRow;
 import io.holdfast.internal.v1.OpenTransactionRow;
 import io.holdfast.internal.v1.TransactionEnd;

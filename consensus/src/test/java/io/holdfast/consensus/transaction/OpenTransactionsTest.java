@@ -63,7 +63,9 @@ class OpenTransactionsTest {
         assertThat(table().list()).containsExactly(new OpenTransaction(stamp(1, 5), 0L));
 
         table().end(end(stamp(1, 5), true), 0);
-        assertThat(table().end(end(stamp(1, 5), false), 0)).as("it is committed").isEmpty();
+        assertThat(table().end(end(stamp(1, 5), false), 0))
+                .as("it is committed")
+                .isEmpty();
     }
 
     @Test

@@ -184,6 +184,7 @@ class ParticipantTest {
     private static void assertRefused(CompletableFuture<?> call, ErrorReason reason) {
         assertThatThrownBy(call::join)
                 .cause()
-                .isInstanceOfSatisfying(Refusal.class, e -> assertThat(e.reason()).isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        Refusal.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
 }
