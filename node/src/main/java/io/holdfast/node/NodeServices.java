@@ -68,10 +68,11 @@ final class NodeServices {
         AdminServices.add(node, log.appends(), groups.metadata, base.channels, base.disk);
         UserOperations.add(node);
         ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
-        steps.started("queue groups", new QueueServices(node, log, groups.gates, consumers));
+        steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, consumers));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
-        ConsumerGroupServices consumerGroups = steps.started("consumer groups", new ConsumerGroupServices(node));
+        ConsumerGroupServices consumerGroups =
+                steps.started("consumer groups", new ConsumerGroupServices(node, transactions));
         steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables));
         steps.started("compaction", new Compactor(state, config, base.registry));

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
@@ -16,6 +17,7 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CommitOffsetsRequest;
 import io.holdfast.v1.CommitOffsetsResponse;
@@ -67,7 +69,8 @@ final class ConsumerGroupOperations {
             ShardLeaders leaders,
             OutsideMembers outside,
             GroupLag lag,
-            GroupAccess access) {
+            GroupAccess access,
+            TransactionGate transactions) {
         this.state = node.state();
         this.shards = shards;
         this.local = local;
@@ -76,7 +79,7 @@ final class ConsumerGroupOperations {
         this.lag = lag;
         this.seek = new GroupSeek(state, leaders, lag);
         this.forwarder = node.forwarder();
-        this.commits = new GroupCommits(state, lag);
+        this.commits = new GroupCommits(state, lag, transactions);
         this.access = access;
         this.headers = node.headers();
     }
@@ -142,10 +145,14 @@ final class ConsumerGroupOperations {
         List<Long> topicIds =
                 request.getOffsetsList().stream().map(commits::topicId).toList();
         access.checkRead(context, "CommitOffsets", topicIds);
+        if (request.hasTransaction()) { // before forwarding, because an older leader would ignore the field
+            FeatureLevel.require(state.image(), 2, "a transaction");
+        }
+        GroupId shard = shards.of(request.getGroup());
         return atLeader(
                 context,
-                shards.of(request.getGroup()),
-                coordinator -> commits.run(context, request, coordinator)
+                shard,
+                coordinator -> commits.run(context, request, shard, coordinator)
                         .thenApply(results -> CommitOffsetsResponse.newBuilder()
                                 .setHeader(headers.header())
                                 .addAllResults(results)

@@ -6,6 +6,7 @@ import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.transaction.TransactionGate;
 import java.util.stream.Stream;
 
 /** Adds the services of consumer groups, and expires members of the groups that this node leads. */
@@ -15,18 +16,20 @@ public final class ConsumerGroupServices implements AutoCloseable {
     private final GroupOffsets offsets;
     private final CoordinatedGroups coordinated;
 
-    public ConsumerGroupServices(NodeContext node) {
+    public ConsumerGroupServices(NodeContext node, TransactionGate transactions) {
         GroupAccess access = new GroupAccess(node);
         ClusterState state = node.state();
         OutsideMembers outside = new OutsideMembers();
         LocalShards local = new LocalShards(state, outside);
         GroupShards shards = new GroupShards(state, node.metadata());
         ShardLeaders leaders = new ShardLeaders(shards, local, node.forwarder());
-        offsets = new GroupOffsets(state, shards, local, leaders, access);
-        coordinated = new CoordinatedGroups(state, shards, local, leaders, outside, access);
+        offsets = new GroupOffsets(state, shards, local, leaders, access, transactions);
+        coordinated = new CoordinatedGroups(state, shards, local, leaders, outside, access, transactions);
         GroupLag lag = new GroupLag(state, local, node.forwarder());
         node.api().addInternal(new ConsumerGroupNodeOperations(shards, local).service());
-        node.api().add(new ConsumerGroupOperations(node, shards, local, leaders, outside, lag, access).service());
+        node.api()
+                .add(new ConsumerGroupOperations(node, shards, local, leaders, outside, lag, access, transactions)
+                        .service());
         ticker = new ConsumerGroupTicker(state, node.executor(), node.timer());
         expiry = new GroupExpiry(node, shards, local, outside);
         MetricRegistry registry = node.metrics().registry();

@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -12,17 +13,20 @@ import io.holdfast.node.consumer.GroupOffsets.Place;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroup;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.HeartbeatResponse;
+import io.holdfast.v1.TransactionRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -37,6 +41,7 @@ public final class CoordinatedGroups {
     private final ShardLeaders leaders;
     private final OutsideMembers outside;
     private final GroupAccess access;
+    private final TransactionGate transactions;
 
     CoordinatedGroups(
             ClusterState state,
@@ -44,7 +49,9 @@ public final class CoordinatedGroups {
             LocalShards local,
             ShardLeaders leaders,
             OutsideMembers outside,
-            GroupAccess access) {
+            GroupAccess access,
+            TransactionGate transactions) {
+        this.transactions = transactions;
         this.access = access;
         this.state = state;
         this.shards = shards;
@@ -158,6 +165,42 @@ public final class CoordinatedGroups {
      */
     public CompletableFuture<Map<Place, Boolean>> commit(
             RequestContext context, String group, String member, long seenVersion, Map<Place, Committed> offsets) {
+        return write(
+                context,
+                group,
+                member,
+                offsets,
+                (coordinator, commit) -> coordinator.commitInOrder(group, commit, seenVersion));
+    }
+
+    /** Like {@link #commit}, but the offsets count only if the transaction commits, whoever owns the partitions by then. */
+    public CompletableFuture<Map<Place, Boolean>> stage(
+            RequestContext context,
+            TransactionRef transaction,
+            String group,
+            String member,
+            long seenVersion,
+            Map<Place, Committed> offsets) {
+        return write(
+                context,
+                group,
+                member,
+                offsets,
+                (coordinator, commit) -> transactions.writeOffsets(
+                        context,
+                        transaction,
+                        shards.of(group),
+                        group,
+                        stamp -> coordinator.commitInOrder(
+                                group, commit.toBuilder().setTransaction(stamp).build(), seenVersion)));
+    }
+
+    private CompletableFuture<Map<Place, Boolean>> write(
+            RequestContext context,
+            String group,
+            String member,
+            Map<Place, Committed> offsets,
+            BiFunction<ConsumerGroupCoordinator, ConsumerGroupCommit, CompletableFuture<List<Boolean>>> write) {
         ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder().setMember(member);
         List<Place> places = new ArrayList<>();
         boolean storesEpochs = state.image().supports(2);
@@ -176,9 +219,7 @@ public final class CoordinatedGroups {
             access.checkMember(context, "CommitOffsets", group);
             access.checkRead(context, "CommitOffsets", GroupOffsets.topicIds(places));
             commit.getMetadataList().forEach(GroupNames::checkMetadata);
-            return local.onLeader(
-                            shards.of(group),
-                            coordinator -> coordinator.commitInOrder(group, commit.build(), seenVersion))
+            return local.onLeader(shards.of(group), coordinator -> write.apply(coordinator, commit.build()))
                     .thenApply(committed -> {
                         Map<Place, Boolean> results = new HashMap<>();
                         for (int i = 0; i < places.size(); i++) {

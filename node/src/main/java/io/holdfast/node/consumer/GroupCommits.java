@@ -7,10 +7,12 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.CommitOffsetResult;
 import io.holdfast.v1.CommitOffsetsRequest;
 import io.holdfast.v1.ErrorReason;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Commits the offsets of the API's members. Refuses an offset after the end of its partition, which would skip future records. Any thread. */
 final class GroupCommits {
@@ -30,10 +33,12 @@ final class GroupCommits {
 
     private final ClusterState state;
     private final GroupLag lag;
+    private final TransactionGate transactions;
 
-    GroupCommits(ClusterState state, GroupLag lag) {
+    GroupCommits(ClusterState state, GroupLag lag, TransactionGate transactions) {
         this.state = state;
         this.lag = lag;
+        this.transactions = transactions;
     }
 
     /** Without an id in the request, that of the topic that has the name now; 0, which no member owns, if there is none. */
@@ -48,7 +53,22 @@ final class GroupCommits {
 
     /** Completes with a result for each offset. */
     CompletableFuture<List<CommitOffsetResult>> run(
-            RequestContext context, CommitOffsetsRequest request, ConsumerGroupCoordinator coordinator) {
+            RequestContext context, CommitOffsetsRequest request, GroupId shard, ConsumerGroupCoordinator coordinator) {
+        return request.hasTransaction()
+                ? transactions.writeOffsets(
+                        context,
+                        request.getTransaction(),
+                        shard,
+                        request.getGroup(),
+                        stamp -> run(context, request, coordinator, stamp))
+                : run(context, request, coordinator, null);
+    }
+
+    private CompletableFuture<List<CommitOffsetResult>> run(
+            RequestContext context,
+            CommitOffsetsRequest request,
+            ConsumerGroupCoordinator coordinator,
+            @Nullable TransactionStamp transaction) {
         RequestContext asking = new RequestContext(
                 context.caller(),
                 context.from(),
@@ -66,7 +86,7 @@ final class GroupCommits {
                                         : lost()))
                         .toList())
                 .thenCompose(checked -> coordinator
-                        .commit(request.getGroup(), command(request, checked))
+                        .commit(request.getGroup(), command(request, checked, transaction))
                         .thenApply(committed -> results(checked, committed.iterator())));
     }
 
@@ -106,8 +126,12 @@ final class GroupCommits {
                 .thenApply(known -> known.getEnd());
     }
 
-    private ConsumerGroupCommit command(CommitOffsetsRequest request, List<CommitOffsetResult> checked) {
+    private ConsumerGroupCommit command(
+            CommitOffsetsRequest request, List<CommitOffsetResult> checked, @Nullable TransactionStamp transaction) {
         ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder().setMember(request.getMemberId());
+        if (transaction != null) {
+            commit.setTransaction(transaction);
+        }
         for (int i = 0; i < checked.size(); i++) {
             OffsetCommit one = request.getOffsets(i);
             if (!checked.get(i).hasError()) {

@@ -66,10 +66,12 @@ public final class GroupLag {
     }
 
     private static ConsumerGroupPartition complete(ConsumerGroupPartition partition, MeasureLagResponse facts) {
-        long lag = facts.getEnd() - facts.getOffset();
+        // Records that are aborted or not committed yet are no work for the group.
+        long end = facts.hasReadableEnd() ? Math.max(facts.getOffset(), facts.getReadableEnd()) : facts.getEnd();
+        long lag = end - facts.getOffset();
         ConsumerGroupPartition.Builder full = partition.toBuilder()
                 .setLogStartOffset(facts.getLogStartOffset())
-                .setEnd(facts.getEnd())
+                .setEnd(end)
                 .setLag(lag)
                 .setProducedPerSecond(facts.getProducedPerSecond());
         if (facts.hasAgeMs()) {

@@ -2,20 +2,28 @@ package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
+import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.TransactionRef;
 import io.holdfast.v1.WriteOutcome;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Committed offsets of consumer groups whose members a gateway knows, and not the group itself. For the rest of the cluster these groups have no
@@ -27,8 +35,16 @@ public final class GroupOffsets {
     private final LocalShards local;
     private final ShardLeaders leaders;
     private final GroupAccess access;
+    private final TransactionGate transactions;
 
-    GroupOffsets(ClusterState state, GroupShards shards, LocalShards local, ShardLeaders leaders, GroupAccess access) {
+    GroupOffsets(
+            ClusterState state,
+            GroupShards shards,
+            LocalShards local,
+            ShardLeaders leaders,
+            GroupAccess access,
+            TransactionGate transactions) {
+        this.transactions = transactions;
         this.access = access;
         this.state = state;
         this.shards = shards;
@@ -47,6 +63,13 @@ public final class GroupOffsets {
      * @param leaderEpoch of the record before the offset, as the client named it; negative for none. Stored from feature level 2 on
      */
     public record Committed(long offset, String metadata, int leaderEpoch) {}
+
+    /**
+     * The offsets of a group at one moment.
+     *
+     * @param staged partitions whose offset changes if an open transaction commits. They need not have a committed offset yet
+     */
+    public record Offsets(Map<Place, Committed> committed, Set<Place> staged) {}
 
     /** The node that coordinates a group; 0 if none does right now. Creates the place where groups are kept if there is none. */
     public CompletableFuture<Integer> coordinator(RequestContext context, String group) {
@@ -67,6 +90,46 @@ public final class GroupOffsets {
      * group: it is neither forwarded nor repeated, so that it cannot take effect after a later commit.
      */
     public CompletableFuture<Void> commit(RequestContext context, String group, Map<Place, Committed> offsets) {
+        return write(
+                context,
+                group,
+                offsets,
+                rows -> commit(
+                        group,
+                        ConsumerGroupSeek.newBuilder().addAllOffsets(rows).build()));
+    }
+
+    /**
+     * Like {@link #commit}, but the offsets count only if the transaction commits and no later write replaces them. The group may have
+     * members. A gateway that checks its own member must do so again afterwards: the next owner of a partition may have read the offsets
+     * before these were staged.
+     */
+    public CompletableFuture<Void> stage(
+            RequestContext context, TransactionRef transaction, String group, Map<Place, Committed> offsets) {
+        return write(
+                context,
+                group,
+                offsets,
+                rows -> onLeader(
+                        group,
+                        coordinator -> transactions.writeOffsets(
+                                context,
+                                transaction,
+                                shards.of(group),
+                                group,
+                                stamp -> coordinator.stage(
+                                        group,
+                                        ConsumerGroupStage.newBuilder()
+                                                .setTransaction(stamp)
+                                                .addAllOffsets(rows)
+                                                .build()))));
+    }
+
+    private CompletableFuture<Void> write(
+            RequestContext context,
+            String group,
+            Map<Place, Committed> offsets,
+            Function<List<OffsetRow>, CompletableFuture<Void>> write) {
         try {
             GroupNames.checkGroup(group);
             access.checkMember(context, "CommitOffsets", group);
@@ -75,12 +138,12 @@ public final class GroupOffsets {
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
-        ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
+        List<OffsetRow> rows = new ArrayList<>();
         offsets.forEach(
-                (place, committed) -> seek.addOffsets(committed.offset < 0 ? forgotten(place) : row(place, committed)));
-        return commit(group, seek.build())
+                (place, committed) -> rows.add(committed.offset < 0 ? forgotten(place) : row(place, committed)));
+        return write.apply(rows)
                 .exceptionallyCompose(failure -> isNotFound(failure)
-                        ? create(group).thenCompose(ok -> commit(group, seek.build()))
+                        ? create(group).thenCompose(ok -> write.apply(rows))
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -101,9 +164,13 @@ public final class GroupOffsets {
     }
 
     private CompletableFuture<Void> commit(String group, ConsumerGroupSeek seek) {
+        return onLeader(group, coordinator -> coordinator.seek(group, seek));
+    }
+
+    private CompletableFuture<Void> onLeader(
+            String group, Function<ConsumerGroupCoordinator, CompletableFuture<Void>> action) {
         try {
-            return local.onLeader(shards.of(group), coordinator -> coordinator.seek(group, seek))
-                    .thenApply(ok -> null);
+            return local.onLeader(shards.of(group), action);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -138,19 +205,23 @@ public final class GroupOffsets {
 
     /** All committed offsets of a group; none if it does not exist. */
     public CompletableFuture<Map<Place, Committed>> committed(RequestContext context, String group) {
-        CompletableFuture<Map<Place, Committed>> found;
+        return read(context, group).thenApply(Offsets::committed);
+    }
+
+    /** The committed and staged offsets of a group; none if it does not exist. */
+    public CompletableFuture<Offsets> read(RequestContext context, String group) {
+        CompletableFuture<Offsets> found;
         try {
             access.checkDescribe(context, group);
             // A node whose metadata is out of date must not answer that there are no offsets.
             found = shards.forMember(context, group)
                     .thenCompose(shard -> leaders.describe(context, group))
-                    .thenApply(GroupOffsets::committed)
-                    .thenApply(this::ofKnownTopics);
+                    .thenApply(known -> new Offsets(ofKnownTopics(committed(known)), staged(known)));
         } catch (Refusal e) {
             found = CompletableFuture.failedFuture(e);
         }
         return found.exceptionallyCompose(failure -> isNotFound(failure)
-                ? CompletableFuture.completedFuture(Map.of())
+                ? CompletableFuture.completedFuture(new Offsets(Map.of(), Set.of()))
                 : CompletableFuture.failedFuture(failure));
     }
 
@@ -160,6 +231,12 @@ public final class GroupOffsets {
             throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
         }
         return offsets;
+    }
+
+    private static Set<Place> staged(DescribeInShardResponse known) {
+        return known.getStagedList().stream()
+                .map(one -> new Place(one.getTopicId(), one.getPartition()))
+                .collect(Collectors.toSet());
     }
 
     static Map<Place, Committed> committed(DescribeInShardResponse known) {

@@ -106,14 +106,16 @@ final class LocalShards {
     private static MeasureLagResponse measure(PartitionReplica replica, MeasureLagRequest request) {
         long nowMs = System.currentTimeMillis();
         long start = replica.log().startOffset();
+        long readable = replica.log().recordsEnd(replica.stableOffset());
         long end = replica.highWatermark();
         long offset = Math.max(start, Math.min(end, replica.log().offsetOf(request.getPosition())));
         MeasureLagResponse.Builder measured = MeasureLagResponse.newBuilder()
                 .setLogStartOffset(start)
                 .setEnd(end)
+                .setReadableEnd(readable)
                 .setOffset(offset);
-        if (offset < end) {
-            LogSlice slice = replica.log().read(offset, end, 1);
+        if (offset < readable) {
+            LogSlice slice = replica.log().read(offset, readable, 1);
             if (!slice.batches().isEmpty()) {
                 measured.setAgeMs(Math.max(0, nowMs - slice.batches().get(0).appendMs()));
             }

@@ -166,11 +166,12 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
 
     private static Backlog ofStream(PartitionReplica replica, ConsumerGroupPositions group, @Nullable Backlog before)
             throws IOException {
-        long end = replica.highWatermark();
+        long end = replica.log().recordsEnd(replica.stableOffset());
         long begin = replica.log()
                 .offsetOf(Positions.start(group, replica.group().group().partition()));
         long from = Math.max(replica.log().startOffset(), Math.min(begin, end));
-        return new Backlog(from, end - from, oldestMs(replica, from, end - from, before), 0, 0, 0);
+        long records = Math.max(0, end - from);
+        return new Backlog(from, records, oldestMs(replica, from, records, before), 0, 0, 0);
     }
 
     /** The append time is read from disk, but only once for each record. */

@@ -17,10 +17,13 @@ import io.holdfast.internal.v1.PurgePartitionRequest;
 import io.holdfast.internal.v1.QueueRedrive;
 import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.RedriveState;
+import io.holdfast.internal.v1.SettlePartitionRequest;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ExplainRecordResponse;
 import io.holdfast.v1.ParkedDecision;
@@ -33,6 +36,7 @@ import io.holdfast.v1.Start;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -45,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalQueues {
     private final ClusterState state;
     private final AppendValidator appends;
+    private final TransactionGate transactions;
     private final SplitPartitions split;
     private final QueueMetrics metrics;
     private final Executor executor;
@@ -52,25 +57,26 @@ final class LocalQueues {
     LocalQueues(
             ClusterState state,
             AppendValidator appends,
+            TransactionGate transactions,
             SplitPartitions split,
             QueueMetrics metrics,
             Executor executor) {
         this.executor = executor;
         this.state = state;
         this.appends = appends;
+        this.transactions = transactions;
         this.split = split;
         this.metrics = metrics;
     }
 
     /** Settles records. Completes with one result per settlement, in order. */
-    CompletableFuture<List<SettleResult>> settle(long groupId, int partition, List<LeaseSettlement> settlements) {
-        GroupRow group = group(groupId);
+    CompletableFuture<List<SettleResult>> settle(RequestContext context, SettlePartitionRequest request) {
+        GroupRow group = group(request.getGroupId());
         long started = System.nanoTime();
         return onLeader(
                         group,
-                        partition,
-                        queues -> queues.whenActive()
-                                .thenCompose(ok -> queues.coordinator().settle(groupId, settlements)))
+                        request.getPartition(),
+                        queues -> queues.whenActive().thenCompose(ok -> settle(context, request, queues)))
                 .thenApply(failures -> {
                     List<SettleResult> results = failures.stream()
                             .map(failure -> failure.map(why -> SettleResult.newBuilder()
@@ -78,9 +84,35 @@ final class LocalQueues {
                                             .build())
                                     .orElse(SettleResult.getDefaultInstance()))
                             .toList();
-                    metrics.settled(settlements, results, System.nanoTime() - started);
+                    metrics.settled(request.getSettlementsList(), results, System.nanoTime() - started);
                     return results;
                 });
+    }
+
+    private CompletableFuture<List<Optional<Throwable>>> settle(
+            RequestContext context, SettlePartitionRequest request, ReplicaQueues queues) {
+        long groupId = request.getGroupId();
+        List<LeaseSettlement> settlements = request.getSettlementsList();
+        if (!request.hasTransaction()) {
+            return queues.coordinator().settle(groupId, settlements);
+        }
+        return transactions.write(
+                context,
+                request.getTransaction(),
+                queues.group(),
+                stamp ->
+                        queues.coordinator().settle(groupId, settlements, stamp).thenApply(LocalQueues::unlessEnded));
+    }
+
+    /** If the transaction has ended, the whole request fails, so that the gate can say why it has ended. */
+    private static List<Optional<Throwable>> unlessEnded(List<Optional<Throwable>> failures) {
+        for (Optional<Throwable> failure : failures) {
+            if (failure.orElse(null) instanceof Refusal refusal
+                    && refusal.reason() == ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN) {
+                throw refusal;
+            }
+        }
+        return failures;
     }
 
     CompletableFuture<QueuePartition> describe(long groupId, int partition) {

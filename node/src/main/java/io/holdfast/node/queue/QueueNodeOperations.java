@@ -82,7 +82,7 @@ final class QueueNodeOperations {
 
     private CompletableFuture<SettlePartitionResponse> settlePartition(
             RequestContext context, SettlePartitionRequest request) {
-        return queues.settle(request.getGroupId(), request.getPartition(), request.getSettlementsList())
+        return queues.settle(context, request)
                 .thenApply(results -> SettlePartitionResponse.newBuilder()
                         .addAllResults(results)
                         .build());

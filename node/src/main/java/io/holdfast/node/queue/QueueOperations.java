@@ -2,6 +2,7 @@ package io.holdfast.node.queue;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -194,12 +195,27 @@ public final class QueueOperations implements ReceiveCall.Queues {
             throw Refusal.invalid("settle at most " + SETTLEMENTS_MAX + " records at a time");
         }
         request.getSettlementsList().forEach(QueueOperations::check);
+        if (request.hasTransaction()) {
+            checkTransactional(request);
+        }
         return settlements
-                .settle(context, group, request.getSettlementsList())
+                .settle(
+                        context,
+                        group,
+                        request.getSettlementsList(),
+                        request.hasTransaction() ? request.getTransaction() : null)
                 .thenApply(results -> SettleResponse.newBuilder()
                         .setHeader(node.headers().header())
                         .addAllResults(results)
                         .build());
+    }
+
+    private void checkTransactional(SettleRequest request) {
+        FeatureLevel.require(
+                node.state().image(), 2, "a transaction"); // here, because an older leader would ignore the field
+        if (request.getSettlementsList().stream().anyMatch(one -> one.getOutcome() != Outcome.OUTCOME_ACCEPT)) {
+            throw Refusal.invalid("send other outcomes without the transaction: it can only accept records");
+        }
     }
 
     private static void check(Settlement settlement) {

@@ -7,6 +7,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.queue.letters.DeadLetterOperations;
 import io.holdfast.node.queue.letters.LetterTopics;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.transaction.TransactionGate;
 
 /** Adds the services of queue groups. Ends expired leases, moves dead letters, and applies retention. */
 public final class QueueServices implements AutoCloseable {
@@ -14,13 +15,18 @@ public final class QueueServices implements AutoCloseable {
     private final QueueTicker ticker;
     private final Retention retention;
 
-    public QueueServices(NodeContext node, LogServices log, ParentGates gates, ConsumerGroupProgress consumers) {
+    public QueueServices(
+            NodeContext node,
+            LogServices log,
+            TransactionGate transactions,
+            ParentGates gates,
+            ConsumerGroupProgress consumers) {
         ClusterState state = node.state();
         QueueMetrics metrics = new QueueMetrics(node.metrics().registry());
         QueueGroupDirectory groups = new QueueGroupDirectory(node, log::ends);
         LeaseTokens tokens = new LeaseTokens(state.clusterId());
         SplitPartitions split = new SplitPartitions(node, log.appends(), gates);
-        LocalQueues local = new LocalQueues(state, log.appends(), split, metrics, node.executor());
+        LocalQueues local = new LocalQueues(state, log.appends(), transactions, split, metrics, node.executor());
         LocalLeases leases = new LocalLeases(local, tokens, metrics, node.executor(), node.timer());
         LetterTopics letters = new LetterTopics(node, log);
         Redrive redrive = new Redrive(state, local, new DeadLetterReads(letters), node.forwarder());

@@ -17,9 +17,11 @@ import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.SettleResult;
 import io.holdfast.v1.Settlement;
+import io.holdfast.v1.TransactionRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the settlements of members to the leaders of the partitions, on this or another node. Any thread; does not block. */
 final class SettlementRouter {
@@ -37,6 +39,15 @@ final class SettlementRouter {
 
     /** Completes with one result per settlement. The future itself never fails. */
     CompletableFuture<List<SettleResult>> settle(RequestContext context, GroupRow group, List<Settlement> settlements) {
+        return settle(context, group, settlements, null);
+    }
+
+    /** @param transaction in which the records are accepted; null for none */
+    CompletableFuture<List<SettleResult>> settle(
+            RequestContext context,
+            GroupRow group,
+            List<Settlement> settlements,
+            @Nullable TransactionRef transaction) {
         SettleResult[] results = new SettleResult[settlements.size()];
         List<LeaseSettlement> read = new ArrayList<>();
         List<Integer> places = new ArrayList<>();
@@ -55,7 +66,7 @@ final class SettlementRouter {
                         some -> ByPartition.ask(
                                 some,
                                 LeaseSettlement::getPartition,
-                                (partition, part) -> settle(context, group, partition, part),
+                                (partition, part) -> settle(context, group, partition, part, transaction),
                                 SettlementRouter::refused),
                         SettleResult::getError)
                 .thenApply(answers -> {
@@ -71,17 +82,21 @@ final class SettlementRouter {
     }
 
     private CompletableFuture<List<SettleResult>> settle(
-            RequestContext context, GroupRow group, int partition, List<LeaseSettlement> settlements) {
+            RequestContext context,
+            GroupRow group,
+            int partition,
+            List<LeaseSettlement> settlements,
+            @Nullable TransactionRef transaction) {
         GroupId of = state.group(group, partition);
-        SettlePartitionRequest request = SettlePartitionRequest.newBuilder()
+        SettlePartitionRequest.Builder asked = SettlePartitionRequest.newBuilder()
                 .setGroupId(group.getGroupId())
                 .setPartition(partition)
-                .addAllSettlements(settlements)
-                .build();
+                .addAllSettlements(settlements);
+        SettlePartitionRequest request = (transaction == null ? asked : asked.setTransaction(transaction)).build();
         return forwarder.run(
                 context,
                 of,
-                () -> local.settle(group.getGroupId(), partition, settlements),
+                () -> local.settle(context, request),
                 node -> GrpcFutures.map(
                         QueueNodeServiceGrpc.newFutureStub(node).settlePartition(request),
                         SettlePartitionResponse::getResultsList));

@@ -58,7 +58,7 @@ public final class LetterTopics {
                             .thenApply(facts -> DeadLetterRange.newBuilder()
                                     .setTopicId(topic.getTopicId())
                                     .setFromOffset(facts.getLogStartOffset())
-                                    .setBeforeOffset(facts.getEnd())
+                                    .setBeforeOffset(facts.getOffset())
                                     .build());
         });
     }
