@@ -35,6 +35,8 @@
       <copy todir="${home}">
         <fileset dir="${basedir}/.." includesfile="${basedir}/documentation.txt"/>
       </copy>
+      <!-- Beside the files of the API, so that protoc needs only one folder. -->
+      <copy todir="${home}/proto/src/main/protobuf"><fileset dir="${basedir}/../proto/target/imports"/></copy>
       <chmod perm="755"><fileset dir="${home}" includes="holdfast,**/*.sh"/></chmod>
       <tar destfile="${project.build.directory}/${folder}-@{name}.tar.gz" compression="gzip" longfile="posix">
         <tarfileset dir="${home}" prefix="${folder}" username="root" group="root" excludes="holdfast,**/*.sh"/>

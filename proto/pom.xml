@@ -21,13 +21,7 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <!-- For other languages. The Java classes are in a library. -->
-          <excludes><exclude>google/**</exclude></excludes>
-        </configuration>
-      </plugin>
+      <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
       <!-- All sources are generated: nothing to analyze. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
@@ -55,16 +49,24 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions><execution>
+          <!-- Google's files that the API imports: for buf, the release archive, and stubs in other languages. -->
+          <id>imports</id><phase>package</phase><goals><goal>run</goal></goals>
+          <configuration><target>
+            <unzip src="${com.google.api.grpc:proto-google-common-protos:jar}" dest="${project.basedir}/target/imports">
+              <patternset includes="google/api/annotations.proto,google/api/http.proto"/>
+            </unzip>
+          </target></configuration>
+        </execution><execution>
           <id>check-api</id><phase>verify</phase><goals><goal>run</goal></goals>
           <configuration>
             <skip>${buf.skip}</skip>
             <target>
               <chmod file="${project.build.directory}/buf.exe" perm="755"/>
               <exec executable="${project.build.directory}/buf.exe" dir="${project.basedir}" failonerror="true">
-                <arg line="lint"/>
+                <arg line="lint src/main/protobuf"/>
               </exec>
               <exec executable="${project.build.directory}/buf.exe" dir="${project.basedir}" failonerror="true">
-                <arg line="breaking --against api.binpb"/>
+                <arg line="breaking src/main/protobuf --against api.binpb --exclude-imports"/>
               </exec>
             </target>
           </configuration>

@@ -5,7 +5,8 @@ const { loadSync } = require('@grpc/proto-loader');
 
 const [address = '127.0.0.1:7400', topic = 'jobs', group = 'mail'] = process.argv.slice(2);
 const protos = path.join(__dirname, '../../proto/src/main/protobuf');
-const definition = loadSync('holdfast/v1/queue.proto', { includeDirs: [protos], longs: String, enums: String, defaults: true });
+const google = path.dirname(require.resolve('protobufjs/package.json')); // has google/api/annotations.proto
+const definition = loadSync('holdfast/v1/queue.proto', { includeDirs: [protos, google], longs: String, enums: String, defaults: true });
 const { QueueService } = grpc.loadPackageDefinition(definition).holdfast.v1;
 const queue = new QueueService(address, grpc.credentials.createInsecure());
 const call = (name, request) => new Promise((resolve, reject) => {
