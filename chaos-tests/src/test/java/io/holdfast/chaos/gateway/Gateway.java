@@ -7,8 +7,8 @@ import java.util.List;
  * One connection of one user, in one protocol. Each method sends the protocol's request for an operation, and does not repeat it after a
  * limit. Topics have one partition unless a method says otherwise. A method throws {@link Refused} if the node refuses. One thread.
  *
- * <p>A new gateway implements this interface, and adds a line to {@link Protocol}. For an operation that its protocol lacks, it calls
- * {@code Assumptions.abort}.
+ * <p>A new gateway implements this interface, and adds a line to {@link Protocol}. The tests of an operation that its protocol lacks
+ * leave the protocol out of their arguments, because a skipped test fails CI.
  */
 interface Gateway extends AutoCloseable {
     /** A member of a consumer group that owns the partition of a topic. */

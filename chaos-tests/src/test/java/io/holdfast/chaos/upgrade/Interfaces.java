@@ -116,7 +116,10 @@ final class Interfaces {
             }
         }
         Object absent = argument.defaultValue() == null ? argument.initialValue() : argument.defaultValue();
-        boolean isPrintable = absent instanceof String || absent instanceof Number || absent instanceof Enum || absent instanceof Duration;
+        boolean isPrintable = absent instanceof String
+                || absent instanceof Number
+                || absent instanceof Enum
+                || absent instanceof Duration;
         if (isPrintable && !argument.required()) {
             lines.add(name + " defaults to '" + absent + "'");
         }
@@ -125,7 +128,8 @@ final class Interfaces {
     static Set<String> settings() {
         Set<String> lines = new TreeSet<>();
         for (Setting setting : Setting.values()) {
-            lines.add(setting.key() + " (" + setting.environmentName() + ") defaults to '" + setting.defaultValue() + "'");
+            lines.add(setting.key() + " (" + setting.environmentName() + ") defaults to '" + setting.defaultValue()
+                    + "'");
         }
         return lines;
     }
@@ -133,9 +137,11 @@ final class Interfaces {
     /** Asks a node. The fields of bodies are those of the gRPC API, which buf checks. */
     static Set<String> routes() throws IOException, InterruptedException {
         Set<String> lines = new TreeSet<>();
-        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         try (EmbeddedNode node = EmbeddedNode.start()) {
-            try (InputStream description = send(http, node, "GET /v1/openapi.json").body()) {
+            try (InputStream description =
+                    send(http, node, "GET /v1/openapi.json").body()) {
                 addDescribed(new ObjectMapper().readTree(description), lines);
             }
             for (String route : OTHER_ROUTES) {

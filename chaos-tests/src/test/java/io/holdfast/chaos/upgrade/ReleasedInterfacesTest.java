@@ -16,7 +16,11 @@ class ReleasedInterfacesTest {
         List<String> released = released("commands.txt");
         Set<String> now = Interfaces.commands();
 
-        assertKept(released.stream().filter(line -> !line.contains(Interfaces.REQUIRES)).toList(), now);
+        assertKept(
+                released.stream()
+                        .filter(line -> !line.contains(Interfaces.REQUIRES))
+                        .toList(),
+                now);
         assertThat(now.stream()
                         .filter(line -> line.contains(Interfaces.REQUIRES) && !released.contains(line))
                         .filter(line -> released.contains(line.substring(0, line.indexOf(Interfaces.REQUIRES)))))
