@@ -12,12 +12,16 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,37 +50,6 @@ class ArchitectureTest {
             "io.holdfast.node.request.Principal",
             "io.holdfast.node.request.RepeatedTask",
             "io.holdfast.node.request.RequestContext");
-
-    /** Classes that answer Kafka's other requests, and still reach into the node. The list may only shrink. */
-    private static final List<String> UNFENCED_CALLS = List.of(
-            "kafka.KafkaCalls",
-            "kafka.access.KafkaAcls",
-            "kafka.access.KafkaPasswords",
-            "kafka.access.KafkaPermissions",
-            "kafka.access.KafkaQuotas",
-            "kafka.group.KafkaGroupAdmin",
-            "kafka.group.KafkaGroupViews",
-            "kafka.group.KafkaGroups",
-            "kafka.group.KafkaMembers",
-            "kafka.group.KafkaOffsets",
-            "kafka.log.KafkaEpochs",
-            "kafka.log.KafkaFetch",
-            "kafka.log.KafkaOffsetLookup",
-            "kafka.log.LedReplicas",
-            "kafka.log.ReadAhead",
-            "kafka.log.RecordTimes",
-            "kafka.share.KafkaShareGroups",
-            "kafka.share.KafkaShareOffsets",
-            "kafka.share.KafkaShareSession",
-            "kafka.share.KafkaShares",
-            "kafka.topic.FixedSettings",
-            "kafka.topic.KafkaConfigs",
-            "kafka.topic.KafkaMetadata",
-            "kafka.topic.KafkaReplicas",
-            "kafka.topic.KafkaTopicSettings",
-            "kafka.topic.KafkaTopics",
-            "kafka.topic.VisibleTopics",
-            "kafka.wire.KafkaTopicIds");
 
     private static JavaClasses classes;
 
@@ -143,10 +116,23 @@ class ArchitectureTest {
                                 .add(outermost(target)));
             }
         }
-        List<String> exceptions = UNFENCED_CALLS;
-        assertThat(reaching.keySet()).as("each exception is still needed").containsAll(exceptions);
-        exceptions.forEach(reaching::remove);
+
         assertThat(reaching).isEmpty();
+    }
+
+    /** Nodes have all permissions, and only the core proves who a caller is. */
+    @Test
+    void shouldLetNoGatewayChooseItsCaller() {
+        noClasses()
+                .that()
+                .resideInAPackage(GATEWAYS + "*..")
+                .should()
+                .callMethod(RequestContext.class, "ofNode", int.class)
+                .orShould()
+                .callMethod(Caller.class, "proven", Principal.class)
+                .orShould()
+                .callConstructor(Caller.class, Principal.class, BooleanSupplier.class)
+                .check(classes);
     }
 
     private static boolean isSeenByGateways(JavaClass type) {

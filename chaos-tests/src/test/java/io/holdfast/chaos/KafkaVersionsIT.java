@@ -115,17 +115,19 @@ class KafkaVersionsIT extends HealthyCluster {
     @Test
     void shouldShowOffsetsToThoseWhoMayDescribe() throws Exception {
         client.security().createUser("monitor", PASSWORD, List.of());
-        client.security()
-                .grant(List.of(new Permission("monitor", Action.DESCRIBE, Permission.ResourceType.GROUP, GROUP)));
         try (Socket monitor = login("monitor")) {
             for (int version = 1; version <= KafkaApi.OFFSET_FETCH.newest; version++) {
                 assertThat(KafkaSchemas.errors(call(monitor, KafkaApi.OFFSET_FETCH, version, Map.of())))
-                        .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+                        .as("version %d", version)
+                        .containsExactly(Errors.GROUP_AUTHORIZATION_FAILED.code());
             }
             client.security()
-                    .grant(List.of(new Permission("monitor", Action.DESCRIBE, Permission.ResourceType.TOPIC, TOPIC)));
-            assertThat(KafkaSchemas.errors(call(monitor, KafkaApi.OFFSET_FETCH, 2, Map.of())))
-                    .isEmpty();
+                    .grant(List.of(new Permission("monitor", Action.DESCRIBE, Permission.ResourceType.GROUP, GROUP)));
+            for (int version = 1; version <= KafkaApi.OFFSET_FETCH.newest; version++) {
+                assertThat(KafkaSchemas.errors(call(monitor, KafkaApi.OFFSET_FETCH, version, Map.of())))
+                        .as("version %d", version)
+                        .isEmpty();
+            }
         }
     }
 

@@ -2,6 +2,8 @@ package io.holdfast.node.gateway;
 
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.SystemTopics;
@@ -12,8 +14,11 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ResourceType;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +92,13 @@ public final class Catalog {
         return new TopicView(row, state);
     }
 
+    /** What the caller may do with a resource, for responses that show it. Not for deciding about a request. */
+    public Set<Action> actions(RequestContext context, ResourceType type, String name) {
+        return EnumSet.complementOf(EnumSet.of(Action.ACTION_UNSPECIFIED, Action.UNRECOGNIZED)).stream()
+                .filter(action -> access.may(context.principal(), new Need(action, type, name)))
+                .collect(Collectors.toSet());
+    }
+
     // ---- the cluster
 
     public String clusterId() {
@@ -100,10 +112,17 @@ public final class Catalog {
 
     /** All nodes. Clients need no permission to find them. */
     public List<NodeView> nodes() {
-        return state.image().nodes().values().stream()
-                .map(row -> new NodeView(
-                        row.getNodeId(), row.getRack(), row.getKafkaAddress(), state.isDown(row.getNodeId())))
-                .toList();
+        return state.image().nodes().values().stream().map(this::view).toList();
+    }
+
+    /** Null if there is no such node. */
+    public @Nullable NodeView node(int id) {
+        NodeRow row = state.image().nodes().get(id);
+        return row == null ? null : view(row);
+    }
+
+    private NodeView view(NodeRow row) {
+        return new NodeView(row.getNodeId(), row.getRack(), row.getKafkaAddress(), state.isDown(row.getNodeId()));
     }
 
     /** @throws Refusal if the caller may not read the node's metrics, which name all topics and groups */
@@ -119,6 +138,18 @@ public final class Catalog {
     /** Whether the cluster has reached a feature level, as far as this node knows. */
     public boolean supports(int featureLevel) {
         return state.image().supports(featureLevel);
+    }
+
+    /** The same, but asks the leader of the metadata before it answers no. */
+    public CompletableFuture<Boolean> supportsNow(RequestContext context, int featureLevel) {
+        return supports(featureLevel)
+                ? CompletableFuture.completedFuture(true)
+                : node.metadata().current(context.left()).thenApply(image -> image.supports(featureLevel));
+    }
+
+    /** @throws Refusal that names the feature, if the cluster has not reached a feature level */
+    public void require(int featureLevel, String feature) {
+        FeatureLevel.require(state.image(), featureLevel, feature);
     }
 
     /** @throws Refusal UNAVAILABLE if the node has not had the current metadata since its start */

@@ -13,17 +13,27 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class GatewayContext {
     private final NodeContext node;
-    private final ConsumerGroupServices consumerGroups;
+
     private final GatewayOperations operations;
     private final Catalog catalog;
     private final LedPartitions partitions;
+    private final GatewayGroups groups;
+    private final GatewayOffsets offsets;
+    private final GatewayQueues queues;
+    private final GatewayUsers users;
+    private final GatewaySettings settings;
 
     public GatewayContext(NodeContext node, GatewayOperations operations, ConsumerGroupServices consumerGroups) {
         this.node = node;
-        this.consumerGroups = consumerGroups;
+
         this.operations = operations;
         this.catalog = new Catalog(node);
-        this.partitions = new LedPartitions(node);
+        this.partitions = new LedPartitions(node, operations);
+        this.groups = new GatewayGroups(node.access(), catalog, consumerGroups);
+        this.offsets = new GatewayOffsets(node, consumerGroups);
+        this.queues = new GatewayQueues(node, operations);
+        this.users = new GatewayUsers(node);
+        this.settings = new GatewaySettings(node);
     }
 
     /** The calls of the API. */
@@ -31,7 +41,7 @@ public final class GatewayContext {
         return operations;
     }
 
-    /** The topics, queue groups and nodes of the cluster. */
+    /** The topics and nodes of the cluster. */
     public Catalog catalog() {
         return catalog;
     }
@@ -39,6 +49,28 @@ public final class GatewayContext {
     /** The partitions that this node leads. */
     public LedPartitions partitions() {
         return partitions;
+    }
+
+    /** The members of consumer groups. */
+    public GatewayGroups groups() {
+        return groups;
+    }
+
+    /** The committed offsets of consumer groups. */
+    public GatewayOffsets offsets() {
+        return offsets;
+    }
+
+    public GatewayQueues queues() {
+        return queues;
+    }
+
+    public GatewayUsers users() {
+        return users;
+    }
+
+    public GatewaySettings settings() {
+        return settings;
     }
 
     public NodeConfig config() {
@@ -53,15 +85,5 @@ public final class GatewayContext {
     /** Has only one thread, so its tasks must pass their work to the executor. */
     public ScheduledExecutorService timer() {
         return node.timer();
-    }
-
-    /** Only for the exceptions in {@code ArchitectureTest}. */
-    public NodeContext node() {
-        return node;
-    }
-
-    /** Only for the exceptions in {@code ArchitectureTest}. */
-    public ConsumerGroupServices consumerGroups() {
-        return consumerGroups;
     }
 }

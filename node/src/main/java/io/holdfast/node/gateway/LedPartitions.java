@@ -1,24 +1,115 @@
 package io.holdfast.node.gateway;
 
+import com.google.common.base.Suppliers;
+import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.LookupOffsetsRequest;
+import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
+import io.holdfast.v1.WriteOutcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The partitions that this node leads, for protocols whose clients find the leader themselves. Any thread. */
+/**
+ * The partitions that this node leads, for protocols whose clients find the leader themselves. Other replicas could be behind, and such clients
+ * take that for lost records. Any thread.
+ */
 public final class LedPartitions {
+    /** Memory for records that were read ahead, for all consumers. */
+    private static final int AHEAD_BYTES_MAX = 32 << 20;
+
     private final ClusterState state;
     private final AccessControl access;
+    private final GatewayOperations operations;
+    private final Supplier<ReadAhead> ahead;
+    /** Runs one search at a time, so that searches cannot take all threads for requests. */
+    private final Executor searches;
 
-    LedPartitions(NodeContext node) {
+    LedPartitions(NodeContext node, GatewayOperations operations) {
         this.state = node.state();
         this.access = node.access();
+        this.operations = operations;
+        this.ahead = Suppliers.memoize(() -> readAhead(node));
+        this.searches = MoreExecutors.newSequentialExecutor(node.executor());
+    }
+
+    private static ReadAhead readAhead(NodeContext node) {
+        Limits limits = node.config().limits();
+        int readsMax = AHEAD_BYTES_MAX / Math.max(limits.readBytesMax(), limits.batchBytesMax());
+        return new ReadAhead(readsMax, node.executor(), node.timer());
+    }
+
+    /** @throws Refusal if the caller may not read the topic, there is no such partition, or this node does not lead it */
+    public LedPartition toRead(RequestContext context, String topic, int partition) {
+        access.check(context, "Read", Need.topic(Action.ACTION_CONSUME, topic));
+        TopicRow row = state.topic(topic);
+        return new LedPartition(
+                context, new TopicView(row, state), partition, led(row, partition), operations, ahead.get());
+    }
+
+    /** The same for a topic that a request names by its id; null if there is none. */
+    public @Nullable LedPartition toRead(RequestContext context, Place place) {
+        TopicRow row = state.image().topic(place.topicId());
+        return row == null ? null : toRead(context, row.getName(), place.partition());
+    }
+
+    /** @throws Refusal if the caller may not see the topic, there is no such partition, or this node does not lead it */
+    public OffsetSearch toSearch(RequestContext context, TopicPartition partition) {
+        access.check(context, "LookupOffsets", Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
+        TopicRow row = state.topic(partition.getTopic());
+        return new OffsetSearch(
+                context,
+                new TopicView(row, state),
+                led(row, partition.getPartition()),
+                at -> lookUp(context, partition, at),
+                searches);
+    }
+
+    private PartitionReplica led(TopicRow topic, int partition) {
+        GroupId group = state.group(topic.getName(), partition);
+        PartitionReplica replica = state.replica(group);
+        if (replica == null || !state.leads(replica)) {
+            int leader = state.leader(group);
+            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, leader, state.apiAddress(leader));
+        }
+        return replica;
+    }
+
+    /** The stable offset of a partition, even if another node leads it. */
+    public CompletableFuture<Long> end(RequestContext context, TopicPartition partition) {
+        return lookUp(context, partition, OffsetSearch.LATEST);
+    }
+
+    private CompletableFuture<Long> lookUp(RequestContext context, TopicPartition partition, Start at) {
+        LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
+                .addPartitions(partition)
+                .setAt(at)
+                .build();
+        return operations
+                .call(context, LogServiceGrpc.getLookupOffsetsMethod(), request)
+                .thenApply(found -> {
+                    PartitionOffset one = found.getOffsets(0);
+                    if (one.hasError()) {
+                        throw Refusal.of(
+                                one.getError().getReason(), one.getError().getMessage());
+                    }
+                    return one.getOffset();
+                });
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.holdfast.node.gateway.kafka;
 
-import io.holdfast.node.consumer.CoordinatedGroups;
-import io.holdfast.node.consumer.GroupOffsets;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.access.KafkaAcls;
@@ -26,7 +24,6 @@ import io.holdfast.node.gateway.kafka.topic.KafkaTopics;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.OpenProducerRequest;
 import java.util.concurrent.CompletableFuture;
@@ -106,34 +103,31 @@ final class KafkaCalls {
     private final KafkaOffsets offsets;
 
     KafkaCalls(GatewayContext gateway) {
-        NodeContext node = gateway.node();
-        CoordinatedGroups coordinated = gateway.consumerGroups().coordinated();
-        GroupOffsets stored = gateway.consumerGroups().offsets();
-        KafkaPermissions permissions = new KafkaPermissions(node.access());
+        KafkaPermissions permissions = new KafkaPermissions(gateway.catalog());
         this.gateway = gateway;
         this.operations = gateway.operations();
-        this.topics = new KafkaTopics(node, operations);
-        this.metadata = new KafkaMetadata(node, topics, permissions);
-        this.replicas = new KafkaReplicas(node, operations);
-        this.configs = new KafkaConfigs(node, operations);
-        this.acls = new KafkaAcls(node, operations);
-        this.passwords = new KafkaPasswords(node, operations);
-        this.quotas = new KafkaQuotas(node, operations);
-        this.fetches = new KafkaFetch(node, operations);
-        this.epochs = new KafkaEpochs(node, operations);
-        this.lookups = new KafkaOffsetLookup(node, operations);
-        this.groups = new KafkaGroups(node, stored, coordinated);
-        this.members = new KafkaMembers(node, coordinated);
-        this.groupViews = new KafkaGroupViews(node, groups, members, coordinated, permissions);
-        this.shareGroups = new KafkaShareGroups(node, stored, coordinated.access(), permissions);
-        this.shareOffsets = new KafkaShareOffsets(node, operations, shareGroups, coordinated.access());
-        this.groupAdmin = new KafkaGroupAdmin(node, operations, groups, shareGroups, coordinated, stored);
-        this.offsets = new KafkaOffsets(node, stored, groups, coordinated, members);
+        this.topics = new KafkaTopics(gateway);
+        this.metadata = new KafkaMetadata(gateway, topics, permissions);
+        this.replicas = new KafkaReplicas(gateway);
+        this.configs = new KafkaConfigs(gateway);
+        this.acls = new KafkaAcls(gateway);
+        this.passwords = new KafkaPasswords(gateway);
+        this.quotas = new KafkaQuotas(gateway);
+        this.fetches = new KafkaFetch(gateway);
+        this.epochs = new KafkaEpochs(gateway.partitions());
+        this.lookups = new KafkaOffsetLookup(gateway.partitions());
+        this.groups = new KafkaGroups(gateway);
+        this.members = new KafkaMembers(gateway);
+        this.groupViews = new KafkaGroupViews(gateway, groups, members, permissions);
+        this.shareGroups = new KafkaShareGroups(gateway, permissions);
+        this.shareOffsets = new KafkaShareOffsets(gateway, shareGroups);
+        this.groupAdmin = new KafkaGroupAdmin(gateway, groups, shareGroups);
+        this.offsets = new KafkaOffsets(gateway, groups, members);
     }
 
     /** For the share sessions of one connection. */
     KafkaShares newShares() {
-        return new KafkaShares(gateway.node(), operations);
+        return new KafkaShares(gateway);
     }
 
     void close() {
@@ -159,8 +153,7 @@ final class KafkaCalls {
             case DESCRIBE_LOG_DIRS ->
                 replicas.describeLogDirs(from.context(), (DescribeLogDirsRequestData) request.body());
             case LIST_PARTITION_REASSIGNMENTS ->
-                CompletableFuture.completedFuture(
-                        replicas.listMoves(from.context(), (ListPartitionReassignmentsRequestData) request.body()));
+                replicas.listMoves(from.context(), (ListPartitionReassignmentsRequestData) request.body());
             case CREATE_TOPICS -> topics.create(from.context(), (CreateTopicsRequestData) request.body());
             case DELETE_TOPICS -> topics.delete(from.context(), (DeleteTopicsRequestData) request.body(), version);
             case CREATE_PARTITIONS ->
@@ -209,8 +202,7 @@ final class KafkaCalls {
                 CompletableFuture.completedFuture(shareGroups.heartbeat(
                         from.context(), (ShareGroupHeartbeatRequestData) request.body(), request.clientId()));
             case SHARE_GROUP_DESCRIBE ->
-                CompletableFuture.completedFuture(
-                        shareGroups.describe(from.context(), (ShareGroupDescribeRequestData) request.body()));
+                shareGroups.describe(from.context(), (ShareGroupDescribeRequestData) request.body());
             case DESCRIBE_SHARE_GROUP_OFFSETS ->
                 shareOffsets.describe(from.context(), (DescribeShareGroupOffsetsRequestData) request.body());
             case ALTER_SHARE_GROUP_OFFSETS ->

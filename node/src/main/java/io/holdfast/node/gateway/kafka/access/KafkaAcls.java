@@ -1,13 +1,11 @@
 package io.holdfast.node.gateway.kafka.access;
 
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayUsers;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions.Acl;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.GrantPermissionsRequest;
 import io.holdfast.v1.ListPermissionsRequest;
@@ -48,12 +46,12 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Shows, grants and revokes permissions as Kafka's ACLs. Any thread. */
 public final class KafkaAcls {
-    private final ClusterState state;
+    private final GatewayUsers users;
     private final GatewayOperations operations;
 
-    public KafkaAcls(NodeContext node, GatewayOperations operations) {
-        this.state = node.state();
-        this.operations = operations;
+    public KafkaAcls(GatewayContext gateway) {
+        this.users = gateway.users();
+        this.operations = gateway.operations();
     }
 
     private CompletableFuture<List<Permission>> permissions(RequestContext context, String page) {
@@ -175,12 +173,6 @@ public final class KafkaAcls {
                 one.permissionType());
     }
 
-    private boolean isHeld(Permission wanted) {
-        Need need = new Need(wanted.getAction(), wanted.getResourceType(), wanted.getResource());
-        return state.image().users().permissionsOf(wanted.getGrantee()).stream()
-                .anyMatch(held -> AccessControl.allows(held, need));
-    }
-
     private CompletableFuture<AclCreationResult> create(RequestContext context, Acl acl, Set<Acl> together) {
         CompletableFuture<?> granted = operations.checked(
                 context,
@@ -190,7 +182,8 @@ public final class KafkaAcls {
                         checked,
                         SecurityServiceGrpc.getGrantPermissionsMethod(),
                         GrantPermissionsRequest.newBuilder()
-                                .addAllPermissions(KafkaPermissions.permissions(acl, together, this::isHeld))
+                                .addAllPermissions(KafkaPermissions.permissions(
+                                        acl, together, wanted -> users.isGranted(checked, wanted)))
                                 .build()));
         return granted.handle((ok, failure) -> failure == null
                 ? new AclCreationResult()

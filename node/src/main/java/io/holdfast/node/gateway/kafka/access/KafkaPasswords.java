@@ -1,17 +1,14 @@
 package io.holdfast.node.gateway.kafka.access;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.ScramCredential;
-import io.holdfast.internal.v1.UserRow;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayUsers;
+import io.holdfast.node.gateway.GatewayUsers.UserView;
+import io.holdfast.node.gateway.SaltedPassword;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.security.Passwords;
-import io.holdfast.node.security.UserChanges;
-import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.ListUsersRequest;
 import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.UpdateUserRequest;
 import java.util.ArrayList;
@@ -41,30 +38,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KafkaPasswords {
 
-    private final NodeContext node;
     private final GatewayOperations operations;
-    private final UserChanges users;
+    private final GatewayUsers users;
 
-    public KafkaPasswords(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
-        this.users = new UserChanges(node);
+    public KafkaPasswords(GatewayContext gateway) {
+        this.operations = gateway.operations();
+        this.users = gateway.users();
     }
 
     public DescribeUserScramCredentialsResponseData describe(
             RequestContext context, DescribeUserScramCredentialsRequestData request) {
         DescribeUserScramCredentialsResponseData response = new DescribeUserScramCredentialsResponseData();
+        Map<String, UserView> all;
         try {
-            operations
-                    .guard()
-                    .check(context, SecurityServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance());
+            all = users.list(context);
         } catch (Refusal e) {
             return response.setErrorCode(KafkaErrors.ofCluster(e)).setErrorMessage(e.message());
         }
-        Map<String, UserRow> all = node.state().image().users().byName();
+
         if (request.users() == null || request.users().isEmpty()) {
             all.values().stream()
-                    .filter(user -> user.getCredentialsCount() > 0)
+                    .filter(user -> !user.passwords().isEmpty())
                     .forEach(user -> response.results().add(shown(user)));
             return response;
         }
@@ -73,10 +67,10 @@ public final class KafkaPasswords {
             asked.merge(user.name(), 1, Integer::sum);
         }
         asked.forEach((name, times) -> {
-            UserRow user = all.get(name);
+            UserView user = all.get(name);
             if (times > 1) {
                 response.results().add(refused(name, KafkaErrors.DUPLICATE_RESOURCE, "name each user once"));
-            } else if (user == null || user.getCredentialsCount() == 0) {
+            } else if (user == null || user.passwords().isEmpty()) {
                 response.results().add(refused(name, KafkaErrors.RESOURCE_NOT_FOUND, "the user has no password"));
             } else {
                 response.results().add(shown(user));
@@ -92,14 +86,14 @@ public final class KafkaPasswords {
                 .setErrorMessage(message);
     }
 
-    private static DescribeUserScramCredentialsResult shown(UserRow user) {
-        DescribeUserScramCredentialsResult result = new DescribeUserScramCredentialsResult().setUser(user.getName());
-        user.getCredentialsList()
-                .forEach(one -> result.credentialInfos()
+    private static DescribeUserScramCredentialsResult shown(UserView user) {
+        DescribeUserScramCredentialsResult result = new DescribeUserScramCredentialsResult().setUser(user.name());
+        user.passwords()
+                .forEach((mechanism, iterations) -> result.credentialInfos()
                         .add(new CredentialInfo()
-                                .setMechanism(ScramMechanism.fromMechanismName(one.getMechanism())
+                                .setMechanism(ScramMechanism.fromMechanismName(mechanism)
                                         .type())
-                                .setIterations(one.getIterations())));
+                                .setIterations(iterations)));
         return result;
     }
 
@@ -147,49 +141,26 @@ public final class KafkaPasswords {
             return CompletableFuture.completedFuture(
                     result(name, KafkaErrors.UNSUPPORTED_SASL_MECHANISM, "use SCRAM-SHA-256 or SCRAM-SHA-512"));
         }
-        List<ScramCredential> credentials;
+        List<SaltedPassword> credentials;
         try {
             credentials = change.set.stream()
-                    .map(one -> Passwords.ofSalted(
+                    .map(one -> new SaltedPassword(
                             mechanism(one.mechanism()), one.salt(), one.iterations(), one.saltedPassword()))
                     .toList();
         } catch (Refusal e) {
             return CompletableFuture.completedFuture(result(name, KafkaErrors.UNACCEPTABLE_CREDENTIAL, e.message()));
         }
-        CompletableFuture<UserRow> changed;
-        try {
-            changed = credentials.isEmpty()
-                    ? users.change(context, name, before -> without(before, change.deleted))
-                    : users.changeOrCreate(
-                            context,
-                            name,
-                            before -> before.toBuilder()
-                                    .clearCredentials()
-                                    .addAllCredentials(credentials)
-                                    .build());
-        } catch (Refusal e) {
-            changed = CompletableFuture.failedFuture(e);
-        }
-        return changed.handle((ok, failure) -> failure == null
-                ? result(name, KafkaErrors.NONE, null)
-                : result(name, KafkaErrors.ofCluster(failure), KafkaErrors.message(failure)));
+        CompletableFuture<Void> changed = credentials.isEmpty()
+                ? users.deletePassword(
+                        context,
+                        name,
+                        change.deleted.stream().map(KafkaPasswords::mechanism).toList())
+                : users.setPassword(context, name, credentials);
+        return changed.thenApply(ok -> result(name, KafkaErrors.NONE, null));
     }
 
     private static String mechanism(byte number) {
         return ScramMechanism.fromType(number).mechanismName();
-    }
-
-    private static UserRow without(UserRow user, Set<Byte> mechanisms) {
-        List<ScramCredential> left = new ArrayList<>(user.getCredentialsList());
-        for (byte number : mechanisms) {
-            String mechanism = mechanism(number);
-            if (!left.removeIf(one -> one.getMechanism().equals(mechanism))) {
-                throw Refusal.of(
-                        ErrorReason.ERROR_REASON_USER_NOT_FOUND,
-                        "check the mechanism: user '" + user.getName() + "' has no password for " + mechanism);
-            }
-        }
-        return user.toBuilder().clearCredentials().addAllCredentials(left).build();
     }
 
     private static AlterUserScramCredentialsResult result(String user, short code, @Nullable String message) {

@@ -1,9 +1,8 @@
 package io.holdfast.node.gateway.kafka.access;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.Users;
-import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.Need;
+import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.gateway.GatewayUsers;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.Permission;
@@ -58,10 +57,10 @@ public final class KafkaPermissions {
                     AclOperation.DESCRIBE_CONFIGS, Action.ACTION_DESCRIBE,
                     AclOperation.ALTER_CONFIGS, Action.ACTION_ALTER)));
 
-    private final AccessControl access;
+    private final Catalog catalog;
 
-    public KafkaPermissions(AccessControl access) {
-        this.access = access;
+    public KafkaPermissions(Catalog catalog) {
+        this.catalog = catalog;
     }
 
     private static Map<AclOperation, Action> operations(Object... pairs) {
@@ -80,10 +79,11 @@ public final class KafkaPermissions {
 
     /** What the sender of a request may do, as a bit field with Kafka's numbers of operations. */
     public int operations(RequestContext context, ResourceType type, String name) {
+        Set<Action> granted = catalog.actions(context, type, name);
         int bits = 0;
         for (Map.Entry<AclOperation, Action> one :
                 OPERATIONS.getOrDefault(type, Map.of()).entrySet()) {
-            if (access.may(context.principal(), new Need(one.getValue(), type, name))) {
+            if (granted.contains(one.getValue())) {
                 bits |= 1 << one.getKey().code();
             }
         }
@@ -124,7 +124,9 @@ public final class KafkaPermissions {
                         ? CLUSTER_NAME
                         : isPrefix ? resource.substring(0, resource.length() - 1) : resource,
                 (isPrefix ? PatternType.PREFIXED : PatternType.LITERAL).code(),
-                grantee.startsWith(Users.ROLE) ? ROLE + grantee.substring(Users.ROLE.length()) : USER + grantee,
+                grantee.startsWith(GatewayUsers.ROLE)
+                        ? ROLE + grantee.substring(GatewayUsers.ROLE.length())
+                        : USER + grantee,
                 ANY_HOST,
                 operation(permission).code(),
                 ALLOW);
@@ -270,11 +272,13 @@ public final class KafkaPermissions {
     }
 
     private static String grantee(String principal) {
-        if (principal.startsWith(USER) && !principal.equals(USER + "*") && !principal.startsWith(USER + Users.ROLE)) {
+        if (principal.startsWith(USER)
+                && !principal.equals(USER + "*")
+                && !principal.startsWith(USER + GatewayUsers.ROLE)) {
             return principal.substring(USER.length());
         }
         if (principal.startsWith(ROLE)) {
-            return Users.ROLE + principal.substring(ROLE.length());
+            return GatewayUsers.ROLE + principal.substring(ROLE.length());
         }
         throw Refusal.invalid("name a user as User:name, or a role as Role:name, not '" + principal + "'");
     }

@@ -1,18 +1,18 @@
 package io.holdfast.node.gateway.kafka.access;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.UserRow;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayUsers;
+import io.holdfast.node.gateway.GatewayUsers.UserView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.ListUsersRequest;
 import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.UpdateUserRequest;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,19 +40,18 @@ public final class KafkaQuotas {
 
     private static final byte DEFAULT = 1;
 
-    private final ClusterState state;
+    private final GatewayUsers users;
     private final GatewayOperations operations;
 
-    public KafkaQuotas(NodeContext node, GatewayOperations operations) {
-        this.state = node.state();
-        this.operations = operations;
+    public KafkaQuotas(GatewayContext gateway) {
+        this.users = gateway.users();
+        this.operations = gateway.operations();
     }
 
     public DescribeClientQuotasResponseData describe(RequestContext context, DescribeClientQuotasRequestData request) {
+        Collection<UserView> all;
         try {
-            operations
-                    .guard()
-                    .check(context, SecurityServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance());
+            all = users.list(context).values();
         } catch (Refusal e) {
             return new DescribeClientQuotasResponseData()
                     .setErrorCode(KafkaErrors.ofCluster(e))
@@ -60,12 +59,12 @@ public final class KafkaQuotas {
                     .setEntries(null);
         }
         List<EntryData> entries = new ArrayList<>();
-        for (UserRow user : state.image().users().byName().values()) {
+        for (UserView user : all) {
             List<ValueData> limits = limits(user);
             if (!limits.isEmpty()
-                    && request.components().stream().allMatch(component -> matches(component, user.getName()))) {
+                    && request.components().stream().allMatch(component -> matches(component, user.name()))) {
                 entries.add(new EntryData()
-                        .setEntity(List.of(new EntityData().setEntityType(USER).setEntityName(user.getName())))
+                        .setEntity(List.of(new EntityData().setEntityType(USER).setEntityName(user.name())))
                         .setValues(limits));
             }
         }
@@ -78,10 +77,10 @@ public final class KafkaQuotas {
                 && (asked.matchType() != EXACT || user.equals(asked.match()));
     }
 
-    private static List<ValueData> limits(UserRow user) {
+    private static List<ValueData> limits(UserView user) {
         List<ValueData> limits = new ArrayList<>();
-        add(limits, PUBLISH, user.getLimits().getPublishBytesPerSecond());
-        add(limits, CONSUME, user.getLimits().getConsumeBytesPerSecond());
+        add(limits, PUBLISH, user.limits().getPublishBytesPerSecond());
+        add(limits, CONSUME, user.limits().getConsumeBytesPerSecond());
         return limits;
     }
 
@@ -127,7 +126,7 @@ public final class KafkaQuotas {
         if (!validatesOnly) {
             return operations.call(context, SecurityServiceGrpc.getUpdateUserMethod(), update.build());
         }
-        if (state.image().users().get(update.getName()) == null) {
+        if (!users.list(context).containsKey(update.getName())) {
             throw noUser(update.getName());
         }
         return CompletableFuture.completedFuture(null);

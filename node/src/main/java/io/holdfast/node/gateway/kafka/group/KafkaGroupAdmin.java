@@ -1,21 +1,21 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.consumer.CoordinatedGroups;
-import io.holdfast.node.consumer.GroupOffsets;
-import io.holdfast.node.consumer.GroupOffsets.Place;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayGroups;
+import io.holdfast.node.gateway.GatewayOffsets;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayQueues.Queue;
+import io.holdfast.node.gateway.Place;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.share.KafkaShareGroups;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.DeleteConsumerGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupResponse;
-import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +32,6 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
-import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
@@ -46,26 +45,18 @@ public final class KafkaGroupAdmin {
     private static final String CLASSIC = "classic";
     private static final String SHARE = "share";
 
-    private final NodeContext node;
     private final GatewayOperations operations;
     private final KafkaGroups members;
     private final KafkaShareGroups shares;
-    private final CoordinatedGroups groups;
-    private final GroupOffsets offsets;
+    private final GatewayGroups groups;
+    private final GatewayOffsets offsets;
 
-    public KafkaGroupAdmin(
-            NodeContext node,
-            GatewayOperations operations,
-            KafkaGroups members,
-            KafkaShareGroups shares,
-            CoordinatedGroups groups,
-            GroupOffsets offsets) {
-        this.node = node;
-        this.operations = operations;
+    public KafkaGroupAdmin(GatewayContext gateway, KafkaGroups members, KafkaShareGroups shares) {
+        this.operations = gateway.operations();
         this.members = members;
         this.shares = shares;
-        this.groups = groups;
-        this.offsets = offsets;
+        this.groups = gateway.groups();
+        this.offsets = gateway.offsets();
     }
 
     /** The groups that this node coordinates. Clients ask all nodes. */
@@ -75,7 +66,7 @@ public final class KafkaGroupAdmin {
                 return new ListGroupsResponseData().setErrorCode(KafkaErrors.COORDINATOR_NOT_AVAILABLE);
             }
             Map<String, ListedGroup> all = new TreeMap<>();
-            shares.list()
+            shares.list(context)
                     .forEach((name, state) -> all.put(
                             name,
                             new ListedGroup()
@@ -90,14 +81,14 @@ public final class KafkaGroupAdmin {
                             .setProtocolType(CONSUMER)
                             .setGroupType(CONSUMER)
                             .setGroupState(group.getMembers() > 0 ? STABLE : EMPTY)));
-            members.emptyViews().forEach((name, group) -> all.putIfAbsent(name, listed(name, group)));
-            members.views().forEach((name, group) -> all.put(name, listed(name, group)));
+            groups.visible(context, members.emptyViews())
+                    .forEach((name, group) -> all.putIfAbsent(name, listed(name, group)));
+            groups.visible(context, members.views()).forEach((name, group) -> all.put(name, listed(name, group)));
             Set<String> states = lowerCase(request.statesFilter());
             Set<String> types = lowerCase(request.typesFilter());
             return new ListGroupsResponseData()
                     .setGroups(all.values().stream()
                             .filter(one -> matches(states, one.groupState()) && matches(types, one.groupType()))
-                            .filter(one -> groups.access().maySeeGroup(context, one.groupId()))
                             .toList());
         });
     }
@@ -141,7 +132,7 @@ public final class KafkaGroupAdmin {
                         DeleteConsumerGroupRequest.newBuilder().setName(group).build())
                 .<Object>thenApply(ok -> ok)
                 .exceptionallyCompose(failure -> {
-                    List<GroupRow> queues = shares.queues(group);
+                    List<Queue> queues = shares.queues(context, group);
                     return KafkaErrors.ofGroupAdmin(failure) == KafkaErrors.GROUP_ID_NOT_FOUND && !queues.isEmpty()
                             ? GrpcFutures.all(queues.stream()
                                             .map(queue -> deleteQueue(context, queue))
@@ -159,13 +150,13 @@ public final class KafkaGroupAdmin {
                 });
     }
 
-    private CompletableFuture<DeleteQueueGroupResponse> deleteQueue(RequestContext context, GroupRow queue) {
+    private CompletableFuture<DeleteQueueGroupResponse> deleteQueue(RequestContext context, Queue queue) {
         return operations.call(
                 context,
                 QueueGroupServiceGrpc.getDeleteQueueGroupMethod(),
                 DeleteQueueGroupRequest.newBuilder()
-                        .setTopic(queue.getTopic())
-                        .setName(queue.getName())
+                        .setTopic(queue.topic())
+                        .setName(queue.name())
                         .build());
     }
 
@@ -173,53 +164,45 @@ public final class KafkaGroupAdmin {
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             RequestContext context, OffsetDeleteRequestData request) {
         String group = request.groupId();
-        CompletableFuture<DescribeConsumerGroupResponse> known;
-        try {
-            groups.access().checkDeleteOffsets(context, group);
-            known = groups.describe(context, group);
-        } catch (RuntimeException e) {
-            known = CompletableFuture.failedFuture(e);
-        }
-        return known.thenCompose(found -> {
+        return offsets.beginDeletion(context, group)
+                .thenCompose(deletion -> {
                     List<Place> places = new ArrayList<>();
                     OffsetDeleteResponseData response = new OffsetDeleteResponseData();
 
                     for (OffsetDeleteRequestTopic topic : request.topics()) {
-                        boolean isRead = members.isRead(group, topic.name())
-                                || (found.getMembersCount() > 0
-                                        && found.getGroup().getTopicsList().contains(topic.name()));
-                        response.topics().add(deleteOffsets(context, topic, isRead, places));
+                        boolean isRead = members.isRead(group, topic.name()) || deletion.isRead(topic.name());
+                        response.topics().add(deleteOffsets(deletion, topic, isRead, places));
                     }
                     return places.isEmpty()
                             ? CompletableFuture.completedFuture(response)
-                            : offsets.forget(context, group, places).thenApply(ok -> response);
+                            : deletion.delete(places).thenApply(ok -> response);
                 })
                 .exceptionally(
                         failure -> new OffsetDeleteResponseData().setErrorCode(KafkaErrors.ofGroupAdmin(failure)));
     }
 
-    private OffsetDeleteResponseTopic deleteOffsets(
-            RequestContext context, OffsetDeleteRequestTopic topic, boolean isRead, List<Place> places) {
-        OffsetDeleteResponseTopic answers = new OffsetDeleteResponseTopic().setName(topic.name());
-        boolean mayRead = groups.access().permitsRead(context, "OffsetDelete", topic.name());
-        TopicRow row = mayRead ? node.state().image().topic(topic.name()) : null;
-        for (OffsetDeleteRequestPartition partition : topic.partitions()) {
-            int index = partition.partitionIndex();
-            boolean exists = row != null && index >= 0 && index < row.getAssignmentsCount();
-            if (row != null && exists && !isRead) {
-                places.add(new Place(row.getTopicId(), index));
+    /** Adds the partitions whose offsets can be deleted to the places. */
+    private static OffsetDeleteResponseTopic deleteOffsets(
+            GatewayOffsets.Deletion deletion, OffsetDeleteRequestTopic asked, boolean isRead, List<Place> places) {
+        OffsetDeleteResponseTopic answers = new OffsetDeleteResponseTopic().setName(asked.name());
+        asked.partitions()
+                .forEach(one -> answers.partitions()
+                        .add(new OffsetDeleteResponsePartition().setPartitionIndex(one.partitionIndex())));
+        TopicView topic;
+        try {
+            topic = deletion.topic(asked.name());
+        } catch (Refusal e) {
+            answers.partitions().forEach(answer -> answer.setErrorCode(KafkaErrors.of(e)));
+            return answers;
+        }
+        for (OffsetDeleteResponsePartition answer : answers.partitions()) {
+            if (topic == null || !topic.has(answer.partitionIndex())) {
+                answer.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION);
+            } else if (isRead) {
+                answer.setErrorCode(KafkaErrors.GROUP_SUBSCRIBED_TO_TOPIC);
+            } else {
+                places.add(new Place(topic.id(), answer.partitionIndex()));
             }
-            answers.partitions()
-                    .add(new OffsetDeleteResponsePartition()
-                            .setPartitionIndex(index)
-                            .setErrorCode(
-                                    !mayRead
-                                            ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED
-                                            : !exists
-                                                    ? KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION
-                                                    : isRead
-                                                            ? KafkaErrors.GROUP_SUBSCRIBED_TO_TOPIC
-                                                            : KafkaErrors.NONE));
         }
         return answers;
     }

@@ -1,16 +1,19 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.node.consumer.CoordinatedGroups;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayGroups;
+import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupPartition;
+import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.DescribeConsumerGroupRequest;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ResourceType;
@@ -42,26 +45,30 @@ public final class KafkaGroupViews {
 
     private final KafkaGroups classic;
     private final KafkaMembers members;
-    private final CoordinatedGroups groups;
+    private final GatewayOperations operations;
+    private final GatewayGroups groups;
     private final KafkaPermissions permissions;
     private final KafkaTopicIds ids;
 
     public KafkaGroupViews(
-            NodeContext node,
-            KafkaGroups classic,
-            KafkaMembers members,
-            CoordinatedGroups groups,
-            KafkaPermissions permissions) {
+            GatewayContext gateway, KafkaGroups classic, KafkaMembers members, KafkaPermissions permissions) {
 
         this.classic = classic;
         this.members = members;
-        this.groups = groups;
+        this.operations = gateway.operations();
+        this.groups = gateway.groups();
         this.permissions = permissions;
-        this.ids = new KafkaTopicIds(node.state());
+        this.ids = new KafkaTopicIds(gateway.catalog());
     }
 
-    private boolean maySee(RequestContext context, String group) {
-        return groups.access().permitsDescribe(context, "DescribeConsumerGroup", group);
+    /** Runs the steps for a caller who may see the group, since only the gateway knows the members of some groups. */
+    private <T> CompletableFuture<T> asDescribe(
+            RequestContext context, String group, Function<RequestContext, CompletableFuture<T>> steps) {
+        return operations.checked(
+                context,
+                ConsumerGroupServiceGrpc.getDescribeConsumerGroupMethod(),
+                DescribeConsumerGroupRequest.newBuilder().setName(group).build(),
+                steps);
     }
 
     private static boolean isNotFound(Throwable failure) {
@@ -72,22 +79,25 @@ public final class KafkaGroupViews {
     public CompletableFuture<DescribeGroupsResponseData> describe(
             RequestContext context, DescribeGroupsRequestData request, short version) {
         return GrpcFutures.all(request.groups().stream()
-                        .map(name -> describe(context, name, version).thenApply(group -> {
-                            if (request.includeAuthorizedOperations() && group.errorCode() == KafkaErrors.NONE) {
-                                group.setAuthorizedOperations(
-                                        permissions.operations(context, ResourceType.RESOURCE_TYPE_GROUP, name));
-                            }
-                            return group;
-                        }))
+                        .map(name -> asDescribe(context, name, checked -> describe(checked, name, version))
+                                .exceptionally(failure -> new DescribedGroup()
+                                        .setGroupId(name)
+                                        .setErrorCode(KafkaErrors.ofGroup(failure)))
+                                .thenApply(group -> {
+                                    if (request.includeAuthorizedOperations()
+                                            && group.errorCode() == KafkaErrors.NONE) {
+                                        group.setAuthorizedOperations(permissions.operations(
+                                                context, ResourceType.RESOURCE_TYPE_GROUP, name));
+                                    }
+                                    return group;
+                                }))
                         .toList())
                 .thenApply(all -> new DescribeGroupsResponseData().setGroups(new ArrayList<>(all)));
     }
 
     private CompletableFuture<DescribedGroup> describe(RequestContext context, String name, short version) {
         DescribedGroup group = new DescribedGroup().setGroupId(name);
-        if (!maySee(context, name)) {
-            return CompletableFuture.completedFuture(group.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED));
-        }
+
         ClassicGroup.View view = classic.view(name);
         if (view != null) {
             return CompletableFuture.completedFuture(group.setGroupState(view.state())
@@ -163,18 +173,22 @@ public final class KafkaGroupViews {
     public CompletableFuture<ConsumerGroupDescribeResponseData> describeNew(
             RequestContext context, ConsumerGroupDescribeRequestData request) {
         return GrpcFutures.all(request.groupIds().stream()
-                        .map(name -> describeNew(context, name, request.includeAuthorizedOperations()))
+                        .map(name -> asDescribe(
+                                        context,
+                                        name,
+                                        checked -> describeNew(checked, name, request.includeAuthorizedOperations()))
+                                .exceptionally(failure -> new ConsumerGroupDescribeResponseData.DescribedGroup()
+                                        .setGroupId(name)
+                                        .setErrorCode(KafkaErrors.ofGroup(failure))))
                         .toList())
                 .thenApply(all -> new ConsumerGroupDescribeResponseData().setGroups(new ArrayList<>(all)));
     }
 
     private CompletableFuture<ConsumerGroupDescribeResponseData.DescribedGroup> describeNew(
-            RequestContext context, String name, boolean operations) {
+            RequestContext context, String name, boolean withOperations) {
         ConsumerGroupDescribeResponseData.DescribedGroup group =
                 new ConsumerGroupDescribeResponseData.DescribedGroup().setGroupId(name);
-        if (!maySee(context, name)) {
-            return CompletableFuture.completedFuture(group.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED));
-        }
+
         if (classic.view(name) != null) {
             return CompletableFuture.completedFuture(group.setErrorCode(KafkaErrors.GROUP_ID_NOT_FOUND)
                     .setErrorMessage("the members of the group use the classic protocol"));
@@ -184,7 +198,7 @@ public final class KafkaGroupViews {
                 return group.setErrorCode(
                         isNotFound(failure) ? KafkaErrors.GROUP_ID_NOT_FOUND : KafkaErrors.ofGroup(failure));
             }
-            if (operations) {
+            if (withOperations) {
                 group.setAuthorizedOperations(permissions.operations(context, ResourceType.RESOURCE_TYPE_GROUP, name));
             }
             return group.setGroupState(found.getMembersCount() > 0 ? KafkaGroupAdmin.STABLE : KafkaGroupAdmin.EMPTY)

@@ -1,19 +1,19 @@
 package io.holdfast.node.gateway.kafka.group;
 
 import com.google.common.net.HostAndPort;
+import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.NodeRow;
-import io.holdfast.node.consumer.CoordinatedGroups;
-import io.holdfast.node.consumer.GroupNames;
-import io.holdfast.node.consumer.GroupOffsets;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayGroups;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.ErrorReason;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -58,19 +58,16 @@ public final class KafkaGroups implements AutoCloseable {
     /** Generations begin at the seconds since then, so that a new coordinator counts from higher ones than the last. */
     private static final Instant GENERATIONS_SINCE = Instant.parse("2026-01-01T00:00:00Z");
 
-    private final NodeContext node;
-    private final GroupOffsets offsets;
-    private final CoordinatedGroups coordinated;
+    private final GatewayGroups coordinated;
     private final Map<String, ClassicGroup> groups = new HashMap<>();
     private final EmptyGroups emptied = new EmptyGroups();
     private final RepeatedTask ticks;
 
-    public KafkaGroups(NodeContext node, GroupOffsets offsets, CoordinatedGroups coordinated) {
-        this.node = node;
-        this.offsets = offsets;
-        this.coordinated = coordinated;
+    public KafkaGroups(GatewayContext gateway) {
+        this.coordinated = gateway.groups();
         coordinated.setOutsideMembers(group -> view(group) != null);
-        this.ticks = new RepeatedTask(this::tick, () -> !groups.isEmpty(), TICK_MS, node.executor(), node.timer());
+        this.ticks =
+                new RepeatedTask(this::tick, () -> !groups.isEmpty(), TICK_MS, gateway.executor(), gateway.timer());
     }
 
     private synchronized void tick() {
@@ -78,8 +75,8 @@ public final class KafkaGroups implements AutoCloseable {
         groups.entrySet().removeIf(entry -> {
             ClassicGroup group = entry.getValue();
             // Others can have joined while the first member here did.
-            if (!offsets.isCoordinatedHere(entry.getKey())
-                    || !coordinated.members(entry.getKey()).isEmpty()) {
+            if (!coordinated.isCoordinatedHere(entry.getKey())
+                    || !coordinated.storedMembers(entry.getKey()).isEmpty()) {
                 group.close();
                 return true;
             }
@@ -92,7 +89,7 @@ public final class KafkaGroups implements AutoCloseable {
 
     /** Runs an action on a group, one at a time; null if another node coordinates it. */
     private synchronized <T> @Nullable T in(String name, Function<ClassicGroup, T> action) {
-        if (!offsets.isCoordinatedHere(name)) {
+        if (!coordinated.isCoordinatedHere(name)) {
             return null;
         }
         ClassicGroup group = groups.computeIfAbsent(
@@ -114,7 +111,7 @@ public final class KafkaGroups implements AutoCloseable {
 
     /** The groups that recently lost their last member and are not stored, by name. */
     synchronized Map<String, ClassicGroup.View> emptyViews() {
-        return emptied.views(System.nanoTime(), name -> !offsets.isCoordinatedHere(name));
+        return emptied.views(System.nanoTime(), name -> !coordinated.isCoordinatedHere(name));
     }
 
     /** Forgets one of {@link #emptyViews}; false if the group is not among them. */
@@ -146,15 +143,14 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     /** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
-    short refusal(RequestContext context, String call, String group) {
-        if (!coordinated.access().permitsMember(context, call, group)) {
-            return KafkaErrors.GROUP_AUTHORIZATION_FAILED;
-        }
+    short refusal(RequestContext context, MethodDescriptor<?, ?> call, String group) {
         try {
-            GroupNames.checkGroup(group);
+            coordinated.admit(context, call, group);
             return KafkaErrors.NONE;
         } catch (Refusal e) {
-            return KafkaErrors.INVALID_GROUP_ID;
+            return e.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST
+                    ? KafkaErrors.INVALID_GROUP_ID
+                    : KafkaErrors.ofGroup(e);
         }
     }
 
@@ -185,13 +181,12 @@ public final class KafkaGroups implements AutoCloseable {
             return CompletableFuture.completedFuture(
                     none.setErrorCode(KafkaErrors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
         }
-        return offsets.coordinator(context, group).handle((leader, failure) -> {
-            NodeRow row = failure == null ? node.state().image().nodes().get(leader) : null;
-            if (row == null || row.getKafkaAddress().isEmpty()) {
+        return coordinated.coordinator(context, group).handle((leader, failure) -> {
+            if (leader == null || leader.kafkaAddress().isEmpty()) {
                 return none.setErrorCode(KafkaErrors.COORDINATOR_NOT_AVAILABLE);
             }
-            HostAndPort address = HostAndPort.fromString(row.getKafkaAddress());
-            return none.setNodeId(leader).setHost(address.getHost()).setPort(address.getPort());
+            HostAndPort address = HostAndPort.fromString(leader.kafkaAddress());
+            return none.setNodeId(leader.id()).setHost(address.getHost()).setPort(address.getPort());
         });
     }
 
@@ -199,7 +194,7 @@ public final class KafkaGroups implements AutoCloseable {
             RequestContext context, JoinGroupRequestData request, short version, String clientId) {
         String memberId = request.memberId();
 
-        short refusal = refusal(context, "Heartbeat", request.groupId());
+        short refusal = refusal(context, ConsumerGroupServiceGrpc.getHeartbeatMethod(), request.groupId());
         if (refusal == KafkaErrors.NONE && request.sessionTimeoutMs() > SESSION_MS_MAX) {
             refusal = KafkaErrors.INVALID_SESSION_TIMEOUT;
         }
@@ -257,7 +252,7 @@ public final class KafkaGroups implements AutoCloseable {
 
     private CompletableFuture<ClassicGroup.Joined> join(
             String name, ClassicGroup group, String memberId, Joining said) {
-        if (!coordinated.members(name).isEmpty()) {
+        if (!coordinated.storedMembers(name).isEmpty()) {
             return CompletableFuture.completedFuture(
                     ClassicGroup.Joined.failed(KafkaErrors.INCONSISTENT_GROUP_PROTOCOL, memberId));
         }
@@ -280,7 +275,7 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     public CompletableFuture<SyncGroupResponseData> sync(RequestContext context, SyncGroupRequestData request) {
-        short refusal = refusal(context, "Heartbeat", request.groupId());
+        short refusal = refusal(context, ConsumerGroupServiceGrpc.getHeartbeatMethod(), request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return CompletableFuture.completedFuture(new SyncGroupResponseData().setErrorCode(refusal));
         }
@@ -303,7 +298,7 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     public HeartbeatResponseData heartbeat(RequestContext context, HeartbeatRequestData request) {
-        short refusal = refusal(context, "Heartbeat", request.groupId());
+        short refusal = refusal(context, ConsumerGroupServiceGrpc.getHeartbeatMethod(), request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return new HeartbeatResponseData().setErrorCode(refusal);
         }
@@ -317,11 +312,11 @@ public final class KafkaGroups implements AutoCloseable {
 
     public LeaveGroupResponseData leave(RequestContext context, LeaveGroupRequestData request, short version) {
         LeaveGroupResponseData response = new LeaveGroupResponseData();
-        short refusal = refusal(context, "LeaveConsumerGroup", request.groupId());
+        short refusal = refusal(context, ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return response.setErrorCode(refusal);
         }
-        if (!offsets.isCoordinatedHere(
+        if (!coordinated.isCoordinatedHere(
                 request.groupId())) { // clients look for the coordinator only after an error of the whole request
             return response.setErrorCode(KafkaErrors.NOT_COORDINATOR);
         }
@@ -345,7 +340,7 @@ public final class KafkaGroups implements AutoCloseable {
 
     /** Whether a member may commit offsets now: the code of the refusal, or {@link KafkaErrors#NONE}. */
     short mayCommit(RequestContext context, OffsetCommitRequestData request) {
-        short refusal = refusal(context, "CommitOffsets", request.groupId());
+        short refusal = refusal(context, ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return refusal;
         }

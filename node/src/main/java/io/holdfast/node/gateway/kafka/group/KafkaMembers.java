@@ -4,16 +4,13 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.consumer.CoordinatedGroups;
-import io.holdfast.node.consumer.GroupNames;
-import io.holdfast.node.consumer.GroupOffsets.Place;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayGroups;
+import io.holdfast.node.gateway.Place;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.AssignedPartition;
 import io.holdfast.v1.ConsumerGroupConfig;
@@ -30,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -60,13 +56,11 @@ public final class KafkaMembers {
 
     private static final Duration REBALANCE_MIN = Duration.ofSeconds(1);
     private static final Duration REBALANCE_MAX = Duration.ofHours(1);
-    private static final int NAME_CHARACTERS_MAX = 250;
-    private static final int TOPICS_MAX = 10_000;
+
     private static final long WEIGHT_MAX = 2_000_000;
     private static final Duration FORGET_AFTER = Duration.ofMinutes(15);
 
-    private final NodeContext node;
-    private final CoordinatedGroups groups;
+    private final GatewayGroups groups;
     private final KafkaTopicIds ids;
     private final Cache<Name, Said> members = CacheBuilder.newBuilder()
             .expireAfterAccess(FORGET_AFTER)
@@ -99,10 +93,9 @@ public final class KafkaMembers {
         }
     }
 
-    public KafkaMembers(NodeContext node, CoordinatedGroups groups) {
-        this.node = node;
-        this.groups = groups;
-        this.ids = new KafkaTopicIds(node.state());
+    public KafkaMembers(GatewayContext gateway) {
+        this.groups = gateway.groups();
+        this.ids = new KafkaTopicIds(gateway.catalog());
     }
 
     /** The program behind a member; null if it does not use Kafka's protocol, or was heard of by another node. */
@@ -131,8 +124,7 @@ public final class KafkaMembers {
         }
         CompletableFuture<ConsumerGroupHeartbeatResponseData> answer;
         try {
-            GroupNames.checkMember(request.groupId(), member);
-            groups.access().checkMember(context, "Heartbeat", request.groupId());
+            groups.admitHeartbeat(context, request.groupId(), member);
             answer = request.memberEpoch() < 0
                     ? leave(context, request, member)
                     : stay(context, request, new Name(request.groupId(), member), clientId);
@@ -172,10 +164,14 @@ public final class KafkaMembers {
                     .setMemberId(name.member)
                     .setErrorCode(KafkaErrors.NOT_COORDINATOR));
         }
-        if (!said.topics.stream().allMatch(topic -> groups.access().permitsRead(context, "Heartbeat", topic))) {
+        List<String> topics;
+        try {
+            topics = groups.subscription(context, said.topics, said.pattern == null ? null : said.pattern::matches);
+        } catch (Refusal e) {
             return CompletableFuture.completedFuture(new ConsumerGroupHeartbeatResponseData()
                     .setMemberId(name.member)
-                    .setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
+                    .setErrorCode(KafkaErrors.of(e))
+                    .setErrorMessage(KafkaErrors.message(e)));
         }
         boolean joins = request.memberEpoch() == 0;
         HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder()
@@ -184,7 +180,7 @@ public final class KafkaMembers {
                 .setInstanceId(said.instanceId)
                 .setRack(said.rack)
                 .setJoin(joins)
-                .addAllTopics(topics(context, said))
+                .addAllTopics(topics)
                 .setSeenVersion(request.memberEpoch())
                 .setCreateWith(ConsumerGroupConfig.newBuilder()
                         .setSessionTimeout(Durations.fromMillis(SESSION_MS))
@@ -236,28 +232,6 @@ public final class KafkaMembers {
 
     private static String orElse(@Nullable String said, String before) {
         return said == null ? before : said;
-    }
-
-    /** The names of all topics that a member wants and may read. They need not exist. */
-    private List<String> topics(RequestContext context, Said said) {
-        Set<String> topics = new TreeSet<>(said.topics);
-        if (said.pattern != null) {
-            for (TopicRow topic : node.state().image().topics().values()) {
-
-                if (!SystemTopics.isSystem(topic.getName())
-                        && groups.access().mayRead(context, topic.getName())
-                        && said.pattern.matches(topic.getName())) {
-                    topics.add(topic.getName());
-                }
-            }
-        }
-        if (topics.size() > TOPICS_MAX) {
-            throw Refusal.invalid("subscribe to at most " + TOPICS_MAX + " topics");
-        }
-        if (said.topics.stream().anyMatch(topic -> topic.length() > NAME_CHARACTERS_MAX)) {
-            throw Refusal.invalid("subscribe to topics by names of at most " + NAME_CHARACTERS_MAX + " characters");
-        }
-        return new ArrayList<>(topics);
     }
 
     private ConsumerGroupHeartbeatResponseData answer(

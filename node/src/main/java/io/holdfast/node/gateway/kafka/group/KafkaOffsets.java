@@ -1,18 +1,20 @@
 package io.holdfast.node.gateway.kafka.group;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.consumer.CoordinatedGroups;
-import io.holdfast.node.consumer.GroupNames;
-import io.holdfast.node.consumer.GroupOffsets;
-import io.holdfast.node.consumer.GroupOffsets.Committed;
-import io.holdfast.node.consumer.GroupOffsets.Place;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayGroups;
+import io.holdfast.node.gateway.GatewayOffsets;
+import io.holdfast.node.gateway.GroupOffset;
+import io.holdfast.node.gateway.Place;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -39,54 +41,92 @@ public final class KafkaOffsets {
     /** Before this version, a response has no error of its own: only its partitions have. */
     private static final short ERROR_OF_GROUP = 2;
 
-    private final NodeContext node;
-    private final GroupOffsets offsets;
+    private final GatewayOffsets offsets;
+    private final GatewayGroups coordinated;
     private final KafkaGroups groups;
-    private final CoordinatedGroups coordinated;
     private final KafkaMembers members;
     private final OrderedRounds<Map<Place, Short>> commits;
 
-    public KafkaOffsets(
-            NodeContext node,
-            GroupOffsets offsets,
-            KafkaGroups groups,
-            CoordinatedGroups coordinated,
-            KafkaMembers members) {
-        this.node = node;
-        this.offsets = offsets;
+    public KafkaOffsets(GatewayContext gateway, KafkaGroups groups, KafkaMembers members) {
+        this.offsets = gateway.offsets();
+        this.coordinated = gateway.groups();
         this.groups = groups;
-        this.coordinated = coordinated;
         this.members = members;
-        this.commits = new OrderedRounds<>(node.executor());
+        this.commits = new OrderedRounds<>(gateway.executor());
     }
+
+    /** An item of a commit that is valid, with its place in the response. */
+    private record Item(Place place, OffsetCommitResponsePartition answer) {}
 
     /** Commits take effect in the order of their requests. Those that arrive while others are written share a Raft entry. */
     public CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
-        return commits.run(request.groupId(), () -> write(context, request))
-                .thenApply(errors -> committed(context, request, errors));
+        OffsetCommitResponseData response = new OffsetCommitResponseData();
+        Map<Place, GroupOffset> committed = new HashMap<>();
+        List<Item> items = new ArrayList<>();
+        for (OffsetCommitRequestTopic topic : request.topics()) {
+            response.topics().add(collect(context, topic, committed, items));
+        }
+        return commits.run(request.groupId(), () -> write(context, request, committed))
+                .thenApply(errors -> {
+                    items.forEach(item -> item.answer.setErrorCode(errors.getOrDefault(item.place, KafkaErrors.NONE)));
+                    return response;
+                });
     }
 
-    /** Completes with a code for each partition that exists. Does not fail. */
-    private CompletableFuture<Map<Place, Short>> write(RequestContext context, OffsetCommitRequestData request) {
-        Map<Place, Committed> committed = new HashMap<>();
-        for (OffsetCommitRequestTopic topic : request.topics()) {
-            TopicRow row = mayRead(context, topic.name()) ? node.state().image().topic(topic.name()) : null;
-            for (OffsetCommitRequestPartition one : topic.partitions()) {
-                if (row != null
-                        && one.partitionIndex() >= 0
-                        && one.partitionIndex() < row.getAssignmentsCount()
-                        && check(one) == KafkaErrors.NONE) {
-                    committed.put(
-                            new Place(row.getTopicId(), one.partitionIndex()),
-                            new Committed(one.committedOffset(), metadata(one), one.committedLeaderEpoch()));
-                }
+    /** Adds the valid offsets of a topic to the commit, and answers the others. */
+    private OffsetCommitResponseTopic collect(
+            RequestContext context,
+            OffsetCommitRequestTopic asked,
+            Map<Place, GroupOffset> committed,
+            List<Item> items) {
+        OffsetCommitResponseTopic answers = new OffsetCommitResponseTopic().setName(asked.name());
+        asked.partitions()
+                .forEach(one -> answers.partitions()
+                        .add(new OffsetCommitResponsePartition().setPartitionIndex(one.partitionIndex())));
+        TopicView topic;
+        try {
+            topic = offsets.topicOfCommit(context, asked.name());
+        } catch (Refusal e) {
+            answers.partitions().forEach(answer -> answer.setErrorCode(KafkaErrors.of(e)));
+            return answers;
+        }
+        for (int i = 0; i < asked.partitions().size(); i++) {
+            OffsetCommitRequestPartition one = asked.partitions().get(i);
+            OffsetCommitResponsePartition answer = answers.partitions().get(i);
+            GroupOffset offset = offset(one);
+            if (offset == null) {
+                answer.setErrorCode(KafkaErrors.OFFSET_METADATA_TOO_LARGE);
+            } else if (topic == null || !topic.has(one.partitionIndex())) {
+                answer.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION);
+            } else {
+                Place place = new Place(topic.id(), one.partitionIndex());
+                committed.put(place, offset);
+                items.add(new Item(place, answer));
             }
         }
-        Set<String> known = coordinated.members(request.groupId());
+        return answers;
+    }
+
+    /** Null if its text is too long. */
+    private static @Nullable GroupOffset offset(OffsetCommitRequestPartition asked) {
+        try {
+            return GatewayOffsets.offsetOfCommit(
+                    asked.committedOffset(),
+                    Objects.requireNonNullElse(asked.committedMetadata(), ""),
+                    asked.committedLeaderEpoch());
+        } catch (Refusal e) {
+            return null;
+        }
+    }
+
+    /** Completes with a code for each partition. Does not fail. */
+    private CompletableFuture<Map<Place, Short>> write(
+            RequestContext context, OffsetCommitRequestData request, Map<Place, GroupOffset> committed) {
+        Set<String> known = coordinated.storedMembers(request.groupId());
         short refusal = known.isEmpty()
                 ? groups.mayCommit(context, request)
                 : known.contains(request.memberId())
-                        ? groups.refusal(context, "CommitOffsets", request.groupId())
+                        ? groups.refusal(context, ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), request.groupId())
                         : KafkaErrors.UNKNOWN_MEMBER_ID;
         if (refusal != KafkaErrors.NONE || committed.isEmpty()) {
             return CompletableFuture.completedFuture(all(committed, refusal));
@@ -98,31 +138,18 @@ public final class KafkaOffsets {
                 .exceptionally(failure -> all(committed, KafkaErrors.ofGroup(failure)));
     }
 
-    private static short check(OffsetCommitRequestPartition asked) {
-        try {
-            GroupNames.checkMetadata(metadata(asked));
-            return KafkaErrors.NONE;
-        } catch (Refusal e) {
-            return KafkaErrors.OFFSET_METADATA_TOO_LARGE;
-        }
-    }
-
-    private static String metadata(OffsetCommitRequestPartition asked) {
-        return Objects.requireNonNullElse(asked.committedMetadata(), "");
-    }
-
-    private static Map<Place, Short> all(Map<Place, Committed> places, short error) {
+    private static Map<Place, Short> all(Map<Place, GroupOffset> places, short error) {
         Map<Place, Short> errors = new HashMap<>();
         places.keySet().forEach(place -> errors.put(place, error));
         return errors;
     }
 
     private CompletableFuture<Map<Place, Short>> writeOfMember(
-            RequestContext context, OffsetCommitRequestData request, Map<Place, Committed> committed) {
+            RequestContext context, OffsetCommitRequestData request, Map<Place, GroupOffset> committed) {
         String group = request.groupId();
         String member = request.memberId();
         Map<Place, Short> errors = all(committed, KafkaErrors.NONE);
-        Map<Place, Committed> counting = new HashMap<>(committed);
+        Map<Place, GroupOffset> counting = new HashMap<>(committed);
         // An operator has set these offsets after the member read them.
         counting.keySet().removeIf(place -> members.isRestarting(group, member, place));
         committed.forEach((place, one) -> {
@@ -134,43 +161,11 @@ public final class KafkaOffsets {
         if (counting.isEmpty()) {
             return CompletableFuture.completedFuture(errors);
         }
-        return coordinated
-                .commit(context, group, member, request.generationIdOrMemberEpoch(), counting)
-                .thenApply(results -> {
-                    results.forEach((place, isCommitted) ->
-                            errors.put(place, isCommitted ? KafkaErrors.NONE : KafkaErrors.STALE_MEMBER_EPOCH));
+        return offsets.commitOfMember(context, group, member, request.generationIdOrMemberEpoch(), counting)
+                .thenApply(lost -> {
+                    lost.forEach(place -> errors.put(place, KafkaErrors.STALE_MEMBER_EPOCH));
                     return errors;
                 });
-    }
-
-    private boolean mayRead(RequestContext context, String topic) {
-        return coordinated.access().mayRead(context, topic);
-    }
-
-    private OffsetCommitResponseData committed(
-            RequestContext context, OffsetCommitRequestData request, Map<Place, Short> errors) {
-        OffsetCommitResponseData response = new OffsetCommitResponseData();
-        for (OffsetCommitRequestTopic topic : request.topics()) {
-            boolean mayRead = coordinated.access().permitsRead(context, "CommitOffsets", topic.name());
-            TopicRow row = node.state().image().topic(topic.name());
-            OffsetCommitResponseTopic answers = new OffsetCommitResponseTopic().setName(topic.name());
-            response.topics().add(answers);
-            for (OffsetCommitRequestPartition one : topic.partitions()) {
-                Place place = new Place(row == null ? 0 : row.getTopicId(), one.partitionIndex());
-                short invalid = check(one);
-                answers.partitions()
-                        .add(new OffsetCommitResponsePartition()
-                                .setPartitionIndex(one.partitionIndex())
-                                .setErrorCode(
-                                        !mayRead
-                                                ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED
-                                                : invalid != KafkaErrors.NONE
-                                                        ? invalid
-                                                        : errors.getOrDefault(
-                                                                place, KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION)));
-            }
-        }
-        return response;
     }
 
     public CompletableFuture<OffsetFetchResponseData> fetch(
@@ -235,38 +230,31 @@ public final class KafkaOffsets {
                 return response.setErrorCode(KafkaErrors.ofGroup(failure));
             }
             if (request.topics() == null) { // all that there are
-                Map<Long, OffsetFetchResponseTopics> topics = new HashMap<>();
-                known.forEach((place, offset) -> {
-                    TopicRow row = node.state().image().topic(place.topicId());
-                    if (row != null && coordinated.access().maySeeTopic(context, row.getName())) {
-                        topics.computeIfAbsent(
-                                        place.topicId(), id -> new OffsetFetchResponseTopics().setName(row.getName()))
-                                .partitions()
-                                .add(partition(place.partition(), offset));
-                    }
-                });
-                return response.setTopics(new ArrayList<>(topics.values()));
+                known.forEach(
+                        (topic, partitions) -> response.topics().add(found(topic, partitions.keySet(), partitions)));
+            } else {
+                request.topics()
+                        .forEach(topic -> response.topics()
+                                .add(found(
+                                        topic.name(),
+                                        topic.partitionIndexes(),
+                                        known.getOrDefault(topic.name(), Map.of()))));
             }
-            request.topics().forEach(topic -> {
-                if (!coordinated.access().permitsPosition(context, "DescribeConsumerGroup", topic.name())) {
-                    response.topics().add(failed(topic, KafkaErrors.TOPIC_AUTHORIZATION_FAILED));
-                    return;
-                }
-                TopicRow row = node.state().image().topic(topic.name());
-                long id = row == null ? 0 : row.getTopicId();
-                response.topics()
-                        .add(new OffsetFetchResponseTopics()
-                                .setName(topic.name())
-                                .setPartitions(topic.partitionIndexes().stream()
-                                        .map(one -> partition(one, known.get(new Place(id, one))))
-                                        .toList()));
-            });
             return response;
         });
     }
 
+    private static OffsetFetchResponseTopics found(
+            String topic, Collection<Integer> partitions, Map<Integer, GroupOffset> committed) {
+        return new OffsetFetchResponseTopics()
+                .setName(topic)
+                .setPartitions(partitions.stream()
+                        .map(one -> partition(one, committed.get(one)))
+                        .toList());
+    }
+
     /** @param committed null for nothing */
-    private static OffsetFetchResponsePartitions partition(int partition, @Nullable Committed committed) {
+    private static OffsetFetchResponsePartitions partition(int partition, @Nullable GroupOffset committed) {
         return new OffsetFetchResponsePartitions()
                 .setPartitionIndex(partition)
                 .setCommittedOffset(committed == null ? -1 : committed.offset())

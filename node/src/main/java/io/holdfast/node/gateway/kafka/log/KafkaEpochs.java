@@ -1,14 +1,12 @@
 package io.holdfast.node.gateway.kafka.log;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.LedPartitions;
+import io.holdfast.node.gateway.OffsetSearch;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,19 +18,17 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 
-/** Tells consumers where a leader epoch ends: with the log, since a topic has only one ({@link LeaderEpochs}). Any thread. */
+/** Tells consumers where a leader epoch ends: with the log, since a topic has only one. Any thread. */
 public final class KafkaEpochs {
-    private final NodeContext node;
-    private final GatewayOperations operations;
+    private final LedPartitions partitions;
 
-    public KafkaEpochs(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
+    public KafkaEpochs(LedPartitions partitions) {
+        this.partitions = partitions;
     }
 
     /** Whether a client names a current epoch that the partition has not reached. */
     static boolean isAhead(int asked, int current) {
-        return current != LeaderEpochs.NONE && asked > current;
+        return current != TopicView.NO_EPOCH && asked > current;
     }
 
     public CompletableFuture<OffsetForLeaderEpochResponseData> ends(
@@ -59,13 +55,13 @@ public final class KafkaEpochs {
                 .setTopic(topic)
                 .setPartition(asked.partition())
                 .build();
+        OffsetSearch search;
         try {
-            node.access().check(context, "LookupOffsets", Need.topic(Action.ACTION_DESCRIBE, topic));
-            LedReplicas.find(node.state(), partition);
+            search = partitions.toSearch(context, partition);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
-        int current = LeaderEpochs.of(node.state().image().topic(topic));
+        int current = search.topic().leaderEpoch();
         if (isAhead(asked.currentLeaderEpoch(), current)) {
             return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH));
         }
@@ -73,8 +69,7 @@ public final class KafkaEpochs {
             return CompletableFuture.completedFuture(
                     answer.setLeaderEpoch(asked.leaderEpoch()).setEndOffset(0));
         }
-        int epoch = current == LeaderEpochs.NONE ? asked.leaderEpoch() : current;
-        return KafkaOffsetLookup.end(operations, context, partition)
-                .thenApply(end -> answer.setLeaderEpoch(epoch).setEndOffset(end));
+        int epoch = current == TopicView.NO_EPOCH ? asked.leaderEpoch() : current;
+        return search.end().thenApply(end -> answer.setLeaderEpoch(epoch).setEndOffset(end));
     }
 }

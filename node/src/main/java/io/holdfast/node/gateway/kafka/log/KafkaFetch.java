@@ -1,26 +1,12 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.partition.PartitionReplica;
-import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.config.NodeConfig.Limits;
-import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.gateway.kafka.log.ReadAhead.Place;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.LedPartition;
+import io.holdfast.node.gateway.Place;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
-import io.holdfast.node.log.LeaderEpochs;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
-import io.holdfast.v1.LogServiceGrpc;
-import io.holdfast.v1.ReadConsistency;
-import io.holdfast.v1.ReadFormat;
-import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
-import io.holdfast.v1.Start;
-import io.holdfast.v1.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongFunction;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -48,39 +33,35 @@ public final class KafkaFetch {
     private static final short TOPICS_HAVE_IDS = 13;
     /** kafka-python 2.0 asks in an older version, and fails if a partition's only batch has no records. */
     private static final short TAKES_EMPTY_BATCH = 5;
-    /** Stands for the name if there is no topic with an id. No topic is called that. */
-    private static final String UNKNOWN_TOPIC = "";
 
     private static final int RESPONSE_BYTES_MAX = 8 << 20;
     private static final int WAIT_MS_MAX = 30_000;
-    /** Memory for records that were read ahead, for all consumers. */
-    private static final int AHEAD_BYTES_MAX = 32 << 20;
-    /** Smaller reads are too fast to gain from reading ahead. */
-    private static final int LARGE_READ_BYTES = 256 << 10;
 
-    private final NodeContext node;
-    private final GatewayOperations operations;
+    private final GatewayContext gateway;
     private final KafkaTopicIds ids;
-    private final ReadAhead ahead;
 
-    public KafkaFetch(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
-        this.ids = new KafkaTopicIds(node.state());
-        Limits limits = node.config().limits();
-        int readsMax = AHEAD_BYTES_MAX / Math.max(limits.readBytesMax(), limits.batchBytesMax());
-        this.ahead = new ReadAhead(readsMax, node.executor(), node.timer());
+    /** A partition that was read, and the offset for which a fetch waits there. */
+    private record Awaited(LedPartition partition, long offset) {}
+
+    /** One pass over the partitions of a request. */
+    private record Round(RequestContext context, short version, AtomicInteger bytesLeft, List<Awaited> awaited) {
+        Round(RequestContext context, FetchRequestData request, short version) {
+            this(
+                    context,
+                    version,
+                    new AtomicInteger(Math.min(request.maxBytes(), RESPONSE_BYTES_MAX)),
+                    new ArrayList<>());
+        }
+    }
+
+    public KafkaFetch(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.ids = new KafkaTopicIds(gateway.catalog());
     }
 
     public CompletableFuture<FetchResponseData> fetch(RequestContext context, FetchRequestData request, short version) {
-        if (version >= TOPICS_HAVE_IDS) {
-            for (FetchTopic topic : request.topics()) {
-                TopicRow known = ids.find(topic.topicId());
-                topic.setTopic(known == null ? UNKNOWN_TOPIC : known.getName());
-            }
-        }
-        boolean takesEmpty = version >= TAKES_EMPTY_BATCH;
-        return read(context, request, takesEmpty).thenCompose(first -> {
+        Round round = new Round(context, request, version);
+        return read(round, request).thenCompose(first -> {
             boolean hasSomething = first.responses().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .anyMatch(one -> one.errorCode() != KafkaErrors.NONE || size(one) > 0);
@@ -89,7 +70,8 @@ public final class KafkaFetch {
                             || request.minBytes() <= 0
                             || request.topics().isEmpty()
                     ? CompletableFuture.completedFuture(first)
-                    : untilReadable(request).thenCompose(ok -> read(context, request, takesEmpty));
+                    : untilReadable(round.awaited, request.maxWaitMs())
+                            .thenCompose(ok -> read(new Round(context, request, version), request));
         });
     }
 
@@ -97,33 +79,21 @@ public final class KafkaFetch {
         return partition.records() == null ? 0 : partition.records().sizeInBytes();
     }
 
-    private CompletableFuture<Void> untilReadable(FetchRequestData request) {
+    private CompletableFuture<Void> untilReadable(List<Awaited> awaited, int waitMs) {
         CompletableFuture<Void> readable = new CompletableFuture<>();
-        List<Runnable> stopWaiting = new ArrayList<>();
-        Runnable wake = () -> node.executor().execute(() -> readable.complete(null));
-        for (FetchTopic topic : request.topics()) {
-            for (FetchPartition one : topic.partitions()) {
-                try {
-                    PartitionReplica replica = node.state().replica(node.state().group(topic.topic(), one.partition()));
-                    if (replica != null) {
-                        stopWaiting.add(replica.whenReadable(one.fetchOffset(), wake));
-                    }
-                } catch (Refusal e) { // deleted meanwhile; the next read says it
-                    readable.complete(null);
-                }
-            }
-        }
+        Runnable wake = () -> gateway.executor().execute(() -> readable.complete(null));
+        List<Runnable> stopWaiting = awaited.stream()
+                .map(one -> one.partition.whenReadable(one.offset, wake))
+                .toList();
         ScheduledFuture<?> timeout =
-                node.timer().schedule(wake, Math.min(request.maxWaitMs(), WAIT_MS_MAX), TimeUnit.MILLISECONDS);
+                gateway.timer().schedule(wake, Math.min(waitMs, WAIT_MS_MAX), TimeUnit.MILLISECONDS);
         return readable.whenComplete((ok, failure) -> {
             timeout.cancel(false);
             stopWaiting.forEach(Runnable::run);
         });
     }
 
-    private CompletableFuture<FetchResponseData> read(
-            RequestContext context, FetchRequestData request, boolean takesEmpty) {
-        AtomicInteger left = new AtomicInteger(Math.min(request.maxBytes(), RESPONSE_BYTES_MAX));
+    private CompletableFuture<FetchResponseData> read(Round round, FetchRequestData request) {
         FetchResponseData response = new FetchResponseData();
         CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
         for (FetchTopic topic : request.topics()) {
@@ -132,48 +102,47 @@ public final class KafkaFetch {
             response.responses().add(answers);
             for (FetchPartition one : topic.partitions()) {
                 // One after the other: what is left for the next depends on the ones before.
-                done = done.thenCompose(ok -> read(context, topic.topic(), one, left, takesEmpty))
-                        .thenApply(answers.partitions()::add);
+                done = done.thenCompose(ok -> read(round, topic, one)).thenApply(answers.partitions()::add);
             }
         }
         return done.thenApply(ok -> response);
     }
 
-    private CompletableFuture<PartitionData> read(
-            RequestContext context, String topic, FetchPartition asked, AtomicInteger left, boolean takesEmpty) {
+    private CompletableFuture<PartitionData> read(Round round, FetchTopic topic, FetchPartition asked) {
         PartitionData answer = new PartitionData()
                 .setPartitionIndex(asked.partition())
                 .setHighWatermark(-1)
                 .setRecords(MemoryRecords.EMPTY);
-        if (topic.equals(UNKNOWN_TOPIC)) {
-            return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID));
-        }
         try {
-            node.access().check(context, "Read", Need.topic(Action.ACTION_CONSUME, topic));
-            TopicPartition partition = TopicPartition.newBuilder()
-                    .setTopic(topic)
-                    .setPartition(asked.partition())
-                    .build();
-            PartitionReplica replica = LedReplicas.find(node.state(), partition);
-            int epoch = LeaderEpochs.of(node.state().image().topic(topic));
-            if (KafkaEpochs.isAhead(asked.currentLeaderEpoch(), epoch)) {
+            LedPartition partition = round.version >= TOPICS_HAVE_IDS
+                    ? gateway.partitions()
+                            .toRead(round.context, new Place(ids.topicId(topic.topicId()), asked.partition()))
+                    : gateway.partitions().toRead(round.context, topic.topic(), asked.partition());
+            if (partition == null) {
+                return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID));
+            }
+            if (KafkaEpochs.isAhead(
+                    asked.currentLeaderEpoch(), partition.topic().leaderEpoch())) {
                 return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH));
             }
             long offset = asked.fetchOffset();
-            if (left.get() <= 0 || offset == replica.highWatermark()) {
-                return CompletableFuture.completedFuture(withOffsets(answer, replica));
+            if (round.bytesLeft.get() <= 0 || offset == partition.stableOffset()) {
+                round.awaited.add(new Awaited(partition, offset));
+                return CompletableFuture.completedFuture(withOffsets(answer, partition));
             }
-            int bytesMax = Math.max(1, Math.min(left.get(), asked.partitionMaxBytes()));
-            return read(context, partition, replica, offset, bytesMax)
+            int bytesMax = Math.max(1, Math.min(round.bytesLeft.get(), asked.partitionMaxBytes()));
+            return partition
+                    .read(offset, bytesMax)
                     .thenApply(found -> {
-                        left.addAndGet(-found.getBatches().size());
-                        if (found.getBatches().isEmpty() && !takesEmpty) {
+                        round.bytesLeft.addAndGet(-found.getBatches().size());
+                        if (found.getBatches().isEmpty() && round.version < TAKES_EMPTY_BATCH) {
                             asked.setFetchOffset(found.getNextOffset()); // the fetch waits for a record from there on
-                            return withOffsets(answer, replica);
+                        } else {
+                            answer.setRecords(
+                                    AppendTimes.flagged(partition.topic().config(), records(offset, found)));
                         }
-                        return withOffsets(answer, replica)
-                                .setRecords(AppendTimes.flagged(
-                                        node.state().topic(topic).getConfig(), records(offset, found)));
+                        round.awaited.add(new Awaited(partition, asked.fetchOffset()));
+                        return withOffsets(answer, partition);
                     })
                     .exceptionally(failure -> answer.setErrorCode(KafkaErrors.ofRead(failure)));
         } catch (RuntimeException e) {
@@ -187,45 +156,11 @@ public final class KafkaFetch {
                 : MemoryRecords.readableRecords(found.getBatches().asReadOnlyByteBuffer());
     }
 
-    private static PartitionData withOffsets(PartitionData answer, PartitionReplica replica) {
-        long end = replica.highWatermark();
-        return answer.setHighWatermark(end)
-                .setLastStableOffset(end)
-                .setLogStartOffset(replica.log().startOffset());
-    }
-
-    /** Reads records, and reads ahead if the consumer is far behind. */
-    private CompletableFuture<ReadResponse> read(
-            RequestContext context, TopicPartition partition, PartitionReplica replica, long offset, int bytesMax) {
-        LongFunction<CompletableFuture<ReadResponse>> from = start -> operations.call(
-                context,
-                LogServiceGrpc.getReadMethod(),
-                ReadRequest.newBuilder()
-                        .setPartition(partition)
-                        .setStart(Start.newBuilder().setOffset(start))
-                        .setConsistency(consistency(start <= replica.highWatermark()))
-                        .setFormat(ReadFormat.READ_FORMAT_BATCHES)
-                        .setBytesMax(bytesMax)
-                        .build());
-        if (offset < replica.log().startOffset()) { // deleted, even if it was read ahead
-            return from.apply(offset);
-        }
-        GroupId group = replica.group().group();
-        return ahead.takeOr(new Place(group, offset), bytesMax, () -> from.apply(offset))
-                .thenApply(found -> {
-                    long next = found.getNextOffset();
-                    if (found.getBatches().size() >= LARGE_READ_BYTES && next < found.getHighWatermark()) {
-                        ahead.start(new Place(group, next), bytesMax, () -> from.apply(next));
-                    }
-                    return found;
-                });
-    }
-
-    /** A former leader may not know what its successor has stored. It must not say that an offset beyond its end does not exist. */
-    private static ReadConsistency consistency(boolean isKnown) {
-        return isKnown
-                ? ReadConsistency.newBuilder().setAny(true).build()
-                : ReadConsistency.newBuilder().setLeader(true).build();
+    private static PartitionData withOffsets(PartitionData answer, LedPartition partition) {
+        // The stable offset is read first, so that it is never above the high watermark.
+        return answer.setLastStableOffset(partition.stableOffset())
+                .setHighWatermark(partition.highWatermark())
+                .setLogStartOffset(partition.startOffset());
     }
 
     /** A batch without records. It takes a consumer past records that compaction has removed. */

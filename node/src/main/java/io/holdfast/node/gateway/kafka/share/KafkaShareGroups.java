@@ -3,24 +3,26 @@ package io.holdfast.node.gateway.kafka.share;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.consumer.GroupAccess;
-import io.holdfast.node.consumer.GroupOffsets;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayQueues.Queue;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
-import io.holdfast.node.queue.GroupConfigs;
-import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.DescribeQueueGroupRequest;
+import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.ResourceType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
@@ -45,14 +47,9 @@ public final class KafkaShareGroups {
     /** Names of topics that this node remembers, with those of all members. */
     private static final int TOPICS_OF_ALL_MAX = 200_000;
 
-    private static final int TOPICS_MAX = 1_000;
-    private static final int NAME_CHARACTERS_MAX = 100;
-    private static final int TOPIC_CHARACTERS_MAX = 249;
     private static final int CLIENT_CHARACTERS_MAX = 1_000;
 
-    private final NodeContext node;
-    private final GroupOffsets offsets;
-    private final GroupAccess access;
+    private final GatewayContext gateway;
     private final KafkaTopicIds ids;
     private final KafkaPermissions permissions;
     private final Cache<Name, Said> members = CacheBuilder.newBuilder()
@@ -76,11 +73,9 @@ public final class KafkaShareGroups {
             Map<Long, Integer> partitions,
             int epoch) {}
 
-    public KafkaShareGroups(NodeContext node, GroupOffsets offsets, GroupAccess access, KafkaPermissions permissions) {
-        this.access = access;
-        this.node = node;
-        this.offsets = offsets;
-        this.ids = new KafkaTopicIds(node.state());
+    public KafkaShareGroups(GatewayContext gateway, KafkaPermissions permissions) {
+        this.gateway = gateway;
+        this.ids = new KafkaTopicIds(gateway.catalog());
         this.permissions = permissions;
     }
 
@@ -88,30 +83,24 @@ public final class KafkaShareGroups {
             RequestContext context, ShareGroupHeartbeatRequestData request, String clientId) {
         ShareGroupHeartbeatResponseData response =
                 new ShareGroupHeartbeatResponseData().setMemberId(request.memberId());
-        if (!access.permitsMember(context, "Poll", request.groupId())) {
-            return response.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED);
-        }
-        if (request.subscribedTopicNames() != null
-                && !request.subscribedTopicNames().stream()
-                        .allMatch(topic -> access.permitsRead(context, "Poll", topic))) {
-            return response.setErrorCode(KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
-        }
-        List<String> subscribed = request.subscribedTopicNames();
-        if (request.memberId().length() > NAME_CHARACTERS_MAX
-                || request.groupId().length() > NAME_CHARACTERS_MAX
-                || clientId.length() > CLIENT_CHARACTERS_MAX
-                || (subscribed != null
-                        && (subscribed.size() > TOPICS_MAX
-                                || subscribed.stream().anyMatch(topic -> topic.length() > TOPIC_CHARACTERS_MAX)))) {
-            return response.setErrorCode(KafkaErrors.INVALID_REQUEST)
-                    .setErrorMessage("use shorter names, and at most " + TOPICS_MAX + " topics");
+        try {
+            gateway.queues().admit(context, request.groupId());
+        } catch (Refusal e) {
+            return response.setErrorCode(KafkaErrors.ofGroup(e));
         }
         try {
-            for (String topic : subscribed == null ? List.<String>of() : subscribed) {
-                GroupConfigs.checkName(topic, request.groupId());
-            }
+            gateway.queues()
+                    .admitSubscription(
+                            context,
+                            request.groupId(),
+                            request.memberId(),
+                            Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()));
         } catch (Refusal e) {
-            return response.setErrorCode(KafkaErrors.INVALID_REQUEST).setErrorMessage(KafkaErrors.message(e));
+            return response.setErrorCode(KafkaErrors.of(e)).setErrorMessage(KafkaErrors.message(e));
+        }
+        if (clientId.length() > CLIENT_CHARACTERS_MAX) {
+            return response.setErrorCode(KafkaErrors.INVALID_REQUEST)
+                    .setErrorMessage("use a client id of at most " + CLIENT_CHARACTERS_MAX + " characters");
         }
         Name name = new Name(request.groupId(), request.memberId());
         if (request.memberEpoch() == LEAVES) {
@@ -126,9 +115,9 @@ public final class KafkaShareGroups {
                 ? before.topics
                 : List.copyOf(request.subscribedTopicNames());
         Map<Long, Integer> partitions = topics.stream()
-                .map(node.state().image()::topic)
+                .map(topic -> gateway.catalog().find(context, topic))
                 .filter(topic -> topic != null)
-                .collect(Collectors.toMap(TopicRow::getTopicId, TopicRow::getAssignmentsCount, (one, same) -> one));
+                .collect(Collectors.toMap(TopicView::id, TopicView::partitionCount, (one, same) -> one));
         boolean isNew = before == null || !before.partitions.equals(partitions);
         int epoch = Math.max(request.memberEpoch(), before == null ? 0 : before.epoch) + (isNew ? 1 : 0);
         members.put(
@@ -153,48 +142,65 @@ public final class KafkaShareGroups {
     }
 
     private boolean isCoordinatedHere(String group) {
-        return offsets.isCoordinatedHere(group);
+        return gateway.groups().isCoordinatedHere(group);
     }
 
-    /** The share groups that this node coordinates, each with its state. */
-    public Map<String, String> list() {
-        Set<String> active = members.asMap().keySet().stream().map(Name::group).collect(Collectors.toSet());
-        Set<String> all = new TreeSet<>(active);
-        node.state().image().groups().all().stream().map(GroupRow::getName).forEach(all::add);
-        return all.stream()
-                .filter(this::isCoordinatedHere)
-                .collect(Collectors.toMap(name -> name, name -> active.contains(name) ? STABLE : EMPTY));
+    /** The share groups that this node coordinates and the caller may see, each with its state. */
+    public Map<String, String> list(RequestContext context) {
+        Map<String, String> states = new HashMap<>();
+        gateway.queues().list(context).forEach(queue -> states.put(queue.name(), EMPTY));
+        members.asMap().keySet().forEach(name -> states.put(name.group, STABLE));
+        states.keySet().removeIf(group -> !isCoordinatedHere(group));
+        return gateway.groups().visible(context, states);
     }
 
-    /** The queue groups of a share group, one for each topic. */
-    public List<GroupRow> queues(String group) {
-        return node.state().image().groups().all().stream()
-                .filter(row -> row.getName().equals(group))
+    /** The queue groups of a share group, one for each topic; none if the caller may not see it. */
+    public List<Queue> queues(RequestContext context, String group) {
+        return gateway.queues()
+                .list(context)
+                .filter(queue -> queue.name().equals(group))
                 .toList();
     }
 
-    public ShareGroupDescribeResponseData describe(RequestContext context, ShareGroupDescribeRequestData request) {
-        return new ShareGroupDescribeResponseData()
-                .setGroups(request.groupIds().stream()
-                        .map(group -> describe(context, group, request.includeAuthorizedOperations()))
-                        .toList());
+    /** Runs the steps for a caller who may see the group. */
+    <T> CompletableFuture<T> asDescribe(
+            RequestContext context, String group, Function<RequestContext, CompletableFuture<T>> steps) {
+        return gateway.operations()
+                .checked(
+                        context,
+                        QueueGroupServiceGrpc.getDescribeQueueGroupMethod(),
+                        DescribeQueueGroupRequest.newBuilder().setName(group).build(),
+                        steps);
+    }
+
+    public CompletableFuture<ShareGroupDescribeResponseData> describe(
+            RequestContext context, ShareGroupDescribeRequestData request) {
+        return GrpcFutures.all(request.groupIds().stream()
+                        .map(group -> asDescribe(
+                                        context,
+                                        group,
+                                        checked -> CompletableFuture.completedFuture(
+                                                describe(checked, group, request.includeAuthorizedOperations())))
+                                .exceptionally(failure -> new DescribedGroup()
+                                        .setGroupId(group)
+                                        .setErrorCode(KafkaErrors.ofGroup(failure))))
+                        .toList())
+                .thenApply(all -> new ShareGroupDescribeResponseData().setGroups(all));
     }
 
     private DescribedGroup describe(RequestContext context, String group, boolean operations) {
         DescribedGroup described = new DescribedGroup().setGroupId(group);
-        if (!access.permitsDescribe(context, "DescribeQueueGroup", group)) {
-            return described.setErrorCode(KafkaErrors.GROUP_AUTHORIZATION_FAILED);
-        }
+
         if (!isCoordinatedHere(group)) {
             return described.setErrorCode(KafkaErrors.NOT_COORDINATOR);
         }
         List<Member> active = new ArrayList<>();
         members.asMap().forEach((name, said) -> {
             if (name.group.equals(group)) {
-                active.add(member(name.member, said));
+                active.add(member(context, name.member, said));
             }
         });
-        if (active.isEmpty() && queues(group).isEmpty()) {
+        if (active.isEmpty() && queues(context, group).isEmpty()) {
             return described.setErrorCode(KafkaErrors.GROUP_ID_NOT_FOUND);
         }
         if (operations) {
@@ -206,14 +212,14 @@ public final class KafkaShareGroups {
                 .setMembers(active);
     }
 
-    private Member member(String id, Said said) {
+    private Member member(RequestContext context, String id, Said said) {
         List<ShareGroupDescribeResponseData.TopicPartitions> topics = new ArrayList<>();
         said.partitions.forEach((topic, count) -> {
-            TopicRow row = node.state().image().topic(topic);
-            if (row != null) {
+            TopicView visible = gateway.catalog().find(context, topic);
+            if (visible != null) {
                 topics.add(new ShareGroupDescribeResponseData.TopicPartitions()
                         .setTopicId(ids.of(topic))
-                        .setTopicName(row.getName())
+                        .setTopicName(visible.name())
                         .setPartitions(IntStream.range(0, count).boxed().toList()));
             }
         });

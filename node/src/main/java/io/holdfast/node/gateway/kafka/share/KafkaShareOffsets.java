@@ -1,19 +1,21 @@
 package io.holdfast.node.gateway.kafka.share;
 
-import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.consumer.GroupAccess;
+import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayQueues.Queue;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.DescribeQueueGroupRequest;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueuePartition;
+import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.SeekQueueGroupRequest;
 import io.holdfast.v1.Start;
 import java.util.ArrayList;
@@ -39,24 +41,22 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 
 /** Shows and sets where share groups are in their topics: the positions of the queue groups of the same names. Any thread. */
 public final class KafkaShareOffsets {
-    private final NodeContext node;
+    private final Catalog catalog;
     private final GatewayOperations operations;
     private final KafkaShareGroups groups;
-    private final GroupAccess access;
+
     private final KafkaTopicIds ids;
 
-    public KafkaShareOffsets(
-            NodeContext node, GatewayOperations operations, KafkaShareGroups groups, GroupAccess access) {
-        this.access = access;
-        this.node = node;
-        this.operations = operations;
+    public KafkaShareOffsets(GatewayContext gateway, KafkaShareGroups groups) {
+        this.catalog = gateway.catalog();
+        this.operations = gateway.operations();
         this.groups = groups;
-        this.ids = new KafkaTopicIds(node.state());
+        this.ids = new KafkaTopicIds(catalog);
     }
 
-    private Uuid id(RequestContext context, String topic) {
-        TopicRow row = node.state().image().topic(topic);
-        return row != null && access.maySeeTopic(context, topic) ? ids.of(row) : Uuid.ZERO_UUID;
+    private Uuid id(RequestContext context, String name) {
+        TopicView topic = catalog.find(context, name);
+        return topic == null ? Uuid.ZERO_UUID : ids.of(topic);
     }
 
     public CompletableFuture<DescribeShareGroupOffsetsResponseData> describe(
@@ -71,15 +71,18 @@ public final class KafkaShareOffsets {
             RequestContext context, DescribeShareGroupOffsetsRequestGroup asked) {
         List<DescribeShareGroupOffsetsRequestTopic> topics = asked.topics() != null
                 ? asked.topics()
-                : groups.queues(asked.groupId()).stream()
-                        .map(GroupRow::getTopic)
+                : groups.queues(context, asked.groupId()).stream()
+                        .map(Queue::topic)
                         .map(topic -> new DescribeShareGroupOffsetsRequestTopic().setTopicName(topic))
                         .toList();
         DescribeShareGroupOffsetsResponseGroup group =
                 new DescribeShareGroupOffsetsResponseGroup().setGroupId(asked.groupId());
-        return GrpcFutures.all(topics.stream()
-                        .map(topic -> describe(context, asked.groupId(), topic))
-                        .toList())
+        return groups.asDescribe(
+                        context,
+                        asked.groupId(),
+                        checked -> GrpcFutures.all(topics.stream()
+                                .map(topic -> describe(checked, asked.groupId(), topic))
+                                .toList()))
                 .handle((found, failure) -> failure == null
                         ? group.setTopics(new ArrayList<>(found))
                         : group.setErrorCode(KafkaErrors.ofGroupItem(failure))
@@ -185,7 +188,9 @@ public final class KafkaShareOffsets {
     /** Says which of the two permissions is missing. */
     private short code(RequestContext context, String topic, Throwable failure) {
         short code = KafkaErrors.ofGroupItem(failure);
-        return code == KafkaErrors.GROUP_AUTHORIZATION_FAILED && !access.mayRead(context, topic)
+        return code == KafkaErrors.GROUP_AUTHORIZATION_FAILED
+                        && !catalog.actions(context, ResourceType.RESOURCE_TYPE_TOPIC, topic)
+                                .contains(Action.ACTION_CONSUME)
                 ? KafkaErrors.TOPIC_AUTHORIZATION_FAILED
                 : code;
     }

@@ -3,15 +3,13 @@ package io.holdfast.node.gateway.kafka.share;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.consumer.GroupOffsets.Place;
-import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayQueues.Queue;
+import io.holdfast.node.gateway.Place;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordBatch;
@@ -21,7 +19,7 @@ import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueServiceGrpc;
-import io.holdfast.v1.SettleRequest;
+import io.holdfast.v1.SettleResponse;
 import io.holdfast.v1.SettleResult;
 import io.holdfast.v1.Settlement;
 import io.holdfast.v1.StoredRecord;
@@ -35,7 +33,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records that a member of a share group (KIP-932) has leased over a connection. A share group is the queue group of the same name in each
@@ -61,8 +61,7 @@ final class KafkaShareSession {
     private static final byte REJECT = 3;
     private static final byte RENEW = 4;
 
-    private final NodeContext node;
-    private final GatewayOperations operations;
+    private final GatewayContext gateway;
     private final String group;
     private final String member;
     private final Map<Place, NavigableMap<Long, ByteString>> leases = new HashMap<>();
@@ -82,9 +81,8 @@ final class KafkaShareSession {
      */
     record Leased(MemoryRecords records, List<Delivery> deliveries) {}
 
-    KafkaShareSession(NodeContext node, GatewayOperations operations, String group, String member) {
-        this.node = node;
-        this.operations = operations;
+    KafkaShareSession(GatewayContext gateway, String group, String member) {
+        this.gateway = gateway;
         this.group = group;
         this.member = member;
     }
@@ -120,15 +118,12 @@ final class KafkaShareSession {
     }
 
     /** The shortest lease of the queue groups that the session reads from. */
-    synchronized int leaseMs() {
-        MetadataImage image = node.state().image();
+    synchronized int leaseMs(RequestContext context) {
         long shortest = Long.MAX_VALUE;
         for (long topicId : places.stream().mapToLong(Place::topicId).distinct().toArray()) {
-            TopicRow topic = image.topic(topicId);
-            GroupRow queue = topic == null ? null : image.groups().get(topic.getName(), group);
+            Queue queue = gateway.queues().find(context, topicId, group);
             if (queue != null) {
-                shortest =
-                        Math.min(shortest, Durations.toMillis(queue.getConfig().getLease()));
+                shortest = Math.min(shortest, Durations.toMillis(queue.config().getLease()));
             }
         }
         return shortest == Long.MAX_VALUE ? LEASE_DEFAULT_MS : (int) shortest;
@@ -140,8 +135,9 @@ final class KafkaShareSession {
     CompletableFuture<Short> acknowledge(RequestContext context, Place place, List<Acknowledgement> said) {
         List<Settlement> settlements = new ArrayList<>();
         short error = collect(place, said, settlements);
-        return settle(context, place, settlements)
-                .thenApply(failed -> error == KafkaErrors.NONE ? failed : error)
+        return gateway.queues()
+                .settle(context, place.topicId(), group, settlements)
+                .thenApply(settled -> error == KafkaErrors.NONE ? code(settled) : error)
                 .exceptionally(KafkaErrors::ofRead);
     }
 
@@ -196,41 +192,27 @@ final class KafkaShareSession {
                 .build();
     }
 
-    private CompletableFuture<Short> settle(RequestContext context, Place place, List<Settlement> settlements) {
-        TopicRow topic = node.state().image().topic(place.topicId());
-        if (topic == null || settlements.isEmpty()) {
-            return CompletableFuture.completedFuture(topic == null ? KafkaErrors.UNKNOWN_TOPIC_ID : KafkaErrors.NONE);
+    /** @param settled null if the topic does not exist */
+    private static short code(@Nullable SettleResponse settled) {
+        if (settled == null) {
+            return KafkaErrors.UNKNOWN_TOPIC_ID;
         }
-        return operations
-                .call(
-                        context,
-                        QueueServiceGrpc.getSettleMethod(),
-                        SettleRequest.newBuilder()
-                                .setTopic(topic.getName())
-                                .setGroup(group)
-                                .addAllSettlements(settlements)
-                                .build())
-                .thenApply(response -> response.getResultsList().stream()
-                        .filter(SettleResult::hasError)
-                        .findFirst()
-                        .map(failed -> KafkaErrors.INVALID_RECORD_STATE)
-                        .orElse(KafkaErrors.NONE));
+        return settled.getResultsList().stream().anyMatch(SettleResult::hasError)
+                ? KafkaErrors.INVALID_RECORD_STATE
+                : KafkaErrors.NONE;
     }
 
     /** Gives back all records that are still leased. */
     void close() {
-        Map<Place, List<Settlement>> left = new HashMap<>();
+        Map<Place, List<ByteString>> left = new HashMap<>();
         synchronized (this) {
             isClosed = true;
-            leases.forEach((place, tokens) -> left.put(
-                    place,
-                    tokens.values().stream()
-                            .map(token -> retry(token, "its consumer has disconnected"))
-                            .toList()));
+            leases.forEach((place, tokens) -> left.put(place, List.copyOf(tokens.values())));
             leases.clear();
             places.clear();
         }
-        left.forEach((place, settlements) -> settle(node.ownRequest(), place, settlements));
+        left.forEach((place, tokens) ->
+                gateway.queues().abandon(place.topicId(), group, tokens, "its consumer has disconnected"));
     }
 
     // ---- records
@@ -243,13 +225,16 @@ final class KafkaShareSession {
      */
     CompletableFuture<Map<Place, Leased>> lease(
             RequestContext context, List<Place> from, int recordsMax, int bytesMax, int waitMs) {
-        Map<TopicRow, List<Integer>> partitions = new HashMap<>();
-        for (Place place : from) {
-            TopicRow topic = node.state().image().topic(place.topicId());
-            if (topic != null) {
-                partitions.computeIfAbsent(topic, key -> new ArrayList<>()).add(place.partition());
-            }
-        }
+        Map<TopicView, List<Integer>> partitions = new HashMap<>();
+        from.stream()
+                .collect(Collectors.groupingBy(
+                        Place::topicId, Collectors.mapping(Place::partition, Collectors.toList())))
+                .forEach((topicId, wanted) -> {
+                    TopicView topic = gateway.catalog().find(context, topicId);
+                    if (topic != null) {
+                        partitions.put(topic, wanted);
+                    }
+                });
         int room;
         synchronized (this) {
             room = LEASES_MAX - leases.values().stream().mapToInt(Map::size).sum();
@@ -270,19 +255,19 @@ final class KafkaShareSession {
         // Removes itself from the connection in the end, unlike other stages.
         CompletableFuture.anyOf(context.cancelled(), end).thenRun(() -> end.complete(null));
         List<CompletableFuture<Map<Place, Leased>>> polls = new ArrayList<>();
-        partitions.forEach((topic, wanted) -> polls.add(operations
+        partitions.forEach((topic, wanted) -> polls.add(gateway.operations()
                 .call(
                         context.until(end),
                         QueueServiceGrpc.getPollMethod(),
                         poll.clone()
-                                .setTopic(topic.getName())
+                                .setTopic(topic.name())
                                 .addAllPartitions(wanted)
                                 .build())
                 .thenApply(response -> {
                     if (response.getDeliveriesCount() > 0) {
                         end.complete(null);
                     }
-                    return leased(topic.getTopicId(), response.getDeliveriesList());
+                    return leased(topic.id(), response.getDeliveriesList());
                 })));
         return GrpcFutures.settled(polls)
                 .whenComplete((all, failure) -> end.complete(null))
@@ -295,15 +280,11 @@ final class KafkaShareSession {
 
     private synchronized Map<Place, Leased> leased(long topicId, List<Delivery> deliveries) {
         if (isClosed) {
-            settle(
-                    node.ownRequest(),
-                    new Place(topicId, 0),
-                    deliveries.stream()
-                            .map(one -> Settlement.newBuilder()
-                                    .setLeaseToken(one.getLeaseToken())
-                                    .setOutcome(Outcome.OUTCOME_RELEASE)
-                                    .build())
-                            .toList());
+            gateway.queues()
+                    .release(
+                            topicId,
+                            group,
+                            deliveries.stream().map(Delivery::getLeaseToken).toList());
             return Map.of();
         }
         Map<Place, List<Delivery>> parts = new HashMap<>();

@@ -1,18 +1,13 @@
 package io.holdfast.node.gateway.kafka.share;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.consumer.GroupOffsets.Place;
-import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.Place;
 import io.holdfast.node.gateway.kafka.share.KafkaShareSession.Acknowledgement;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.Delivery;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,15 +31,13 @@ public final class KafkaShares {
     private static final int OPENS = 0;
     private static final int CLOSES = -1;
 
-    private final NodeContext node;
-    private final GatewayOperations operations;
+    private final GatewayContext gateway;
     private final KafkaTopicIds ids;
     private @Nullable KafkaShareSession session;
 
-    public KafkaShares(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
-        this.ids = new KafkaTopicIds(node.state());
+    public KafkaShares(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.ids = new KafkaTopicIds(gateway.catalog());
     }
 
     /** Gives back what the client has not settled. */
@@ -59,7 +52,7 @@ public final class KafkaShares {
     private synchronized @Nullable KafkaShareSession session(String group, String member, int epoch) {
         if (epoch == OPENS) {
             close();
-            session = new KafkaShareSession(node, operations, group, member);
+            session = new KafkaShareSession(gateway, group, member);
             return session;
         }
         return session != null && session.isOf(group, member) ? session : null;
@@ -114,7 +107,7 @@ public final class KafkaShares {
                             ? CompletableFuture.<Void>completedFuture(null)
                             : lease(context, found, request, answers);
                 })
-                .thenApply(ok -> response(answers).setAcquisitionLockTimeoutMs(found.leaseMs()));
+                .thenApply(ok -> response(answers).setAcquisitionLockTimeoutMs(found.leaseMs(context)));
     }
 
     /**
@@ -154,19 +147,11 @@ public final class KafkaShares {
     }
 
     private short error(RequestContext context, Place place) {
-        TopicRow topic = node.state().image().topic(place.topicId());
-        int partition = place.partition();
-        if (topic == null) {
-            return KafkaErrors.UNKNOWN_TOPIC_ID;
+        try {
+            return gateway.queues().toPoll(context, place) == null ? KafkaErrors.UNKNOWN_TOPIC_ID : KafkaErrors.NONE;
+        } catch (Refusal e) {
+            return KafkaErrors.ofRead(e);
         }
-        if (!node.access().permits(context, "Poll", Need.topic(Action.ACTION_CONSUME, topic.getName()))) {
-            return KafkaErrors.TOPIC_AUTHORIZATION_FAILED;
-        }
-        if (partition < 0 || partition >= topic.getAssignmentsCount()) {
-            return KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION;
-        }
-        int leader = node.state().leader(MetadataImage.group(topic, partition));
-        return leader == node.state().nodeId() ? KafkaErrors.NONE : KafkaErrors.NOT_LEADER_OR_FOLLOWER;
     }
 
     private static PartitionData answer(Place place) {
@@ -214,7 +199,7 @@ public final class KafkaShares {
             return CompletableFuture.completedFuture(new ShareAcknowledgeResponseData().setErrorCode(refusal));
         }
         ShareAcknowledgeResponseData response =
-                new ShareAcknowledgeResponseData().setAcquisitionLockTimeoutMs(found.leaseMs());
+                new ShareAcknowledgeResponseData().setAcquisitionLockTimeoutMs(found.leaseMs(context));
         List<CompletableFuture<Void>> settled = new ArrayList<>();
         request.topics().forEach(topic -> {
             ShareAcknowledgeTopicResponse answers = new ShareAcknowledgeTopicResponse().setTopicId(topic.topicId());

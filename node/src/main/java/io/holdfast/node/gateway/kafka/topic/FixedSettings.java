@@ -2,8 +2,8 @@ package io.holdfast.node.gateway.kafka.topic;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.NodeConfig;
-import io.holdfast.node.placement.TopicPlan;
-import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.v1.TopicConfig;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -18,10 +18,10 @@ final class FixedSettings {
 
     private FixedSettings() {}
 
-    static Map<String, String> ofNode(NodeContext node, int messageBytesMax) {
-        NodeConfig config = node.config();
-        int replicas =
-                TopicPlan.defaultReplicas(node.state().image(), node.metadata().voters());
+    static Map<String, String> ofNode(GatewayContext gateway) {
+        NodeConfig config = gateway.config();
+        int replicas = gateway.settings().defaultReplicas();
+        int messageBytesMax = gateway.settings().messageBytesMax(TopicConfig.getDefaultInstance());
         Map<String, String> all = new TreeMap<>();
         all.put("auto.create.topics.enable", Boolean.toString(config.kafkaCreatesTopics()));
         all.put("broker.id", Integer.toString(config.nodeId()));

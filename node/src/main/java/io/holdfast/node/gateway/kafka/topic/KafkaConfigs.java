@@ -3,18 +3,16 @@ package io.holdfast.node.gateway.kafka.topic;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.GatewaySettings;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
+import io.holdfast.v1.ClusterServiceGrpc;
+import io.holdfast.v1.DescribeClusterRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.Topic;
@@ -70,12 +68,12 @@ public final class KafkaConfigs {
                     .toList())
             .build();
 
-    private final NodeContext node;
+    private final GatewayContext gateway;
     private final GatewayOperations operations;
 
-    public KafkaConfigs(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
+    public KafkaConfigs(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.operations = gateway.operations();
     }
 
     /** Lists the topics and nodes, which have settings of their own (KIP-1142). Version 0 asks only for metrics of clients. */
@@ -83,10 +81,8 @@ public final class KafkaConfigs {
             RequestContext context, ListConfigResourcesRequestData request, short version) {
         List<Byte> types =
                 version > 0 && request.resourceTypes().isEmpty() ? List.of(TOPIC, BROKER) : request.resourceTypes();
-        return permitted(
+        return asDescribeCluster(
                         context,
-                        "DescribeCluster",
-                        Need.cluster(Action.ACTION_DESCRIBE),
                         () -> types.stream()
                                 .distinct()
                                 .flatMap(type -> names(context, type)
@@ -101,8 +97,8 @@ public final class KafkaConfigs {
 
     private Stream<String> names(RequestContext context, byte type) {
         return switch (type) {
-            case TOPIC -> VisibleTopics.of(node, context).map(TopicRow::getName);
-            case BROKER -> node.state().image().nodes().keySet().stream().map(String::valueOf);
+            case TOPIC -> gateway.catalog().topics(context).map(TopicView::name);
+            case BROKER -> gateway.catalog().nodes().stream().map(node -> String.valueOf(node.id()));
             default -> Stream.empty();
         };
     }
@@ -142,32 +138,33 @@ public final class KafkaConfigs {
     private CompletableFuture<List<DescribeConfigsResourceResult>> settings(
             RequestContext context, DescribeConfigsResource resource) {
         return switch (resource.resourceType()) {
-            case TOPIC -> topic(context, resource.resourceName()).thenApply(topic -> settings(topic.getConfig(), node));
-            case BROKER ->
-                permitted(
-                        context,
-                        "DescribeCluster",
-                        Need.cluster(Action.ACTION_DESCRIBE),
-                        () -> fixed(ofNode(), FROM_FILE));
+            case TOPIC ->
+                topic(context, resource.resourceName())
+                        .thenApply(topic -> settings(topic.getConfig(), gateway.settings()));
+            case BROKER -> asDescribeCluster(context, () -> fixed(FixedSettings.ofNode(gateway), FROM_FILE));
             case GROUP ->
-                permitted(
-                        context,
-                        "DescribeConfigs",
-                        Need.group(Action.ACTION_DESCRIBE, resource.resourceName()),
-                        () -> fixed(FixedSettings.OF_GROUPS, FROM_DEFAULT));
+                atOnce(() -> {
+                    gateway.settings().admitViewOfGroup(context, resource.resourceName());
+                    return fixed(FixedSettings.OF_GROUPS, FROM_DEFAULT);
+                });
             default ->
                 CompletableFuture.failedFuture(Refusal.invalid(
                         "ask for the settings of topics, brokers or groups: others are not available here"));
         };
     }
 
-    private <T> CompletableFuture<T> permitted(RequestContext context, String call, Need need, Supplier<T> result) {
-        try {
-            node.access().check(context, call, need);
-            return CompletableFuture.completedFuture(result.get());
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+    /** Computes the result for a caller who may see the cluster. */
+    private <T> CompletableFuture<T> asDescribeCluster(RequestContext context, Supplier<T> result) {
+        return operations.checked(
+                context,
+                ClusterServiceGrpc.getDescribeClusterMethod(),
+                DescribeClusterRequest.getDefaultInstance(),
+                checked -> atOnce(result));
+    }
+
+    /** Every failure is one of the future. */
+    private static <T> CompletableFuture<T> atOnce(Supplier<T> result) {
+        return CompletableFuture.supplyAsync(result, Runnable::run);
     }
 
     private CompletableFuture<Topic> topic(RequestContext context, String name) {
@@ -180,24 +177,16 @@ public final class KafkaConfigs {
     }
 
     /** The settings of a topic, for Kafka's clients. */
-    static List<DescribeConfigsResourceResult> settings(TopicConfig topic, NodeContext node) {
+    static List<DescribeConfigsResourceResult> settings(TopicConfig topic, GatewaySettings limits) {
         Set<String> set = KafkaTopicSettings.set(topic).keySet();
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
-        KafkaTopicSettings.shown(topic, messageBytesMax(topic, node))
+        KafkaTopicSettings.shown(topic, limits.messageBytesMax(topic))
                 .forEach((name, value) -> all.add(new DescribeConfigsResourceResult()
                         .setName(name)
                         .setValue(value)
                         .setConfigType((byte) KafkaSetting.named(name).type().ordinal())
                         .setConfigSource(set.contains(name) ? FROM_TOPIC : FROM_DEFAULT)));
         return all;
-    }
-
-    private static int messageBytesMax(TopicConfig topic, NodeContext node) {
-        return MessageLimits.of(topic, node.config().limits()).messageBytes();
-    }
-
-    private Map<String, String> ofNode() {
-        return FixedSettings.ofNode(node, messageBytesMax(TopicConfig.getDefaultInstance(), node));
     }
 
     private static List<DescribeConfigsResourceResult> fixed(Map<String, String> settings, byte source) {
@@ -264,7 +253,8 @@ public final class KafkaConfigs {
                                 .build(),
                         checked -> alter(checked, resource, validateOnly, ATTEMPTS));
             case GROUP ->
-                permitted(context, "AlterConfigs", Need.group(Action.ACTION_ALTER, resource.resourceName()), () -> {
+                atOnce(() -> {
+                    gateway.settings().admitChangeOfGroup(context, resource.resourceName());
                     FixedSettings.check(
                             FixedSettings.OF_GROUPS,
                             resource.configs(),
@@ -272,13 +262,17 @@ public final class KafkaConfigs {
                     return null;
                 });
             case BROKER ->
-                permitted(context, "AlterConfigs", Need.cluster(Action.ACTION_ALTER), () -> {
+                atOnce(() -> {
+                    gateway.settings().admitChangeOfCluster(context);
                     FixedSettings.check(
-                            ofNode(), resource.configs(), "Change settings of nodes in their configuration");
+                            FixedSettings.ofNode(gateway),
+                            resource.configs(),
+                            "Change settings of nodes in their configuration");
                     return null;
                 });
             default ->
-                permitted(context, "AlterConfigs", Need.cluster(Action.ACTION_ALTER), () -> {
+                atOnce(() -> {
+                    gateway.settings().admitChangeOfCluster(context);
                     throw Refusal.invalid(
                             "change settings of topics only: others are in the configuration of the nodes");
                 });
@@ -323,18 +317,18 @@ public final class KafkaConfigs {
     }
 
     private TopicConfig wanted(TopicConfig before, AlterConfigsResource resource) {
-        Map<String, String> shown = KafkaTopicSettings.shown(before, messageBytesMax(before, node));
+        Map<String, String> shown =
+                KafkaTopicSettings.shown(before, gateway.settings().messageBytesMax(before));
         Map<String, @Nullable String> changes = new LinkedHashMap<>();
         resource.configs().forEach(one -> changes.put(one.name(), newValue(one, shown)));
         TopicConfig after = KafkaTopicSettings.changed(before, changes);
-        MetadataImage image = node.state().image();
-        if (image.supports(2)) {
+        if (gateway.catalog().supports(2)) {
             return after;
         }
         changes.forEach((name, value) -> {
             boolean isNew = value != null && !value.equals(shown.get(name)); // tools repeat what they have read
             if (isNew && !KafkaTopicSettings.worksAtFirstLevel(name, changes.keySet(), after)) {
-                FeatureLevel.require(image, 2, "this value of '" + name + "'");
+                gateway.catalog().require(2, "this value of '" + name + "'");
             }
         });
         return KafkaTopicSettings.atFirstLevel(after);

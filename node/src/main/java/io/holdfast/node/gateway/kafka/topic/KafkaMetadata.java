@@ -1,23 +1,22 @@
 package io.holdfast.node.gateway.kafka.topic;
 
 import com.google.common.net.HostAndPort;
-import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.NodeRow;
-import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.NodeView;
+import io.holdfast.node.gateway.PartitionView;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
-import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.request.MetadataRefresh;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ResourceType;
+import io.holdfast.v1.TopicServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,27 +44,28 @@ public final class KafkaMetadata {
     private static final short ALL_TOPICS_ARE_NULL = 1;
     private static final byte BROKERS = 1;
 
-    private final NodeContext node;
+    private final GatewayContext gateway;
+    private final Catalog catalog;
     private final KafkaTopics topics;
     private final KafkaTopicIds ids;
-    private final MetadataRefresh refresh;
+
     private final KafkaPermissions permissions;
 
-    public KafkaMetadata(NodeContext node, KafkaTopics topics, KafkaPermissions permissions) {
-        this.node = node;
+    public KafkaMetadata(GatewayContext gateway, KafkaTopics topics, KafkaPermissions permissions) {
+        this.gateway = gateway;
+        this.catalog = gateway.catalog();
         this.topics = topics;
-        this.refresh = new MetadataRefresh(node.state(), node.metadata(), node.executor());
-        this.ids = new KafkaTopicIds(node.state());
+        this.ids = new KafkaTopicIds(catalog);
         this.permissions = permissions;
     }
 
     /** A node with the address that Kafka's clients use. */
-    private record Broker(NodeRow node, HostAndPort address) {}
+    private record Broker(NodeView node, HostAndPort address) {}
 
     private List<Broker> brokers() {
-        return node.state().image().nodes().values().stream()
-                .filter(one -> !one.getKafkaAddress().isEmpty())
-                .map(one -> new Broker(one, HostAndPort.fromString(one.getKafkaAddress())))
+        return catalog.nodes().stream()
+                .filter(one -> !one.kafkaAddress().isEmpty())
+                .map(one -> new Broker(one, HostAndPort.fromString(one.kafkaAddress())))
                 .toList();
     }
 
@@ -73,13 +73,12 @@ public final class KafkaMetadata {
             RequestContext context, MetadataRequestData request, short version) {
         List<MetadataRequestTopic> named = request.topics();
         boolean all = named == null || (version < ALL_TOPICS_ARE_NULL && named.isEmpty());
-        boolean create = node.config().kafkaCreatesTopics()
+        boolean create = gateway.config().kafkaCreatesTopics()
                 && (version < SAYS_WHETHER_TO_CREATE || request.allowAutoTopicCreation());
         List<CompletableFuture<MetadataResponseTopic>> found = new ArrayList<>();
         if (all) {
-            node.state().checkLoaded();
-            VisibleTopics.of(node, context)
-                    .forEach(topic -> found.add(CompletableFuture.completedFuture(topic(topic))));
+            catalog.checkLoaded();
+            catalog.topics(context).forEach(topic -> found.add(CompletableFuture.completedFuture(topic(topic))));
         } else {
             named.forEach(topic -> found.add(
                     !topic.topicId().equals(Uuid.ZERO_UUID)
@@ -87,9 +86,8 @@ public final class KafkaMetadata {
                             : topic(context, topic.name(), create)));
         }
         return GrpcFutures.all(found).thenApply(topics -> {
-            MetadataResponseData response = new MetadataResponseData()
-                    .setClusterId(node.state().clusterId())
-                    .setControllerId(node.state().nodeId());
+            MetadataResponseData response =
+                    new MetadataResponseData().setClusterId(catalog.clusterId()).setControllerId(catalog.nodeId());
             if (request.includeClusterAuthorizedOperations()) {
                 response.setClusterAuthorizedOperations(
                         permissions.operations(context, ResourceType.RESOURCE_TYPE_CLUSTER, ""));
@@ -97,7 +95,7 @@ public final class KafkaMetadata {
             for (Broker one : brokersFor(topics)) {
                 response.brokers()
                         .add(new MetadataResponseBroker()
-                                .setNodeId(one.node.getNodeId())
+                                .setNodeId(one.node.id())
                                 .setHost(one.address.getHost())
                                 .setPort(one.address.getPort())
                                 .setRack(rack(one.node)));
@@ -118,71 +116,66 @@ public final class KafkaMetadata {
      * clients find the majority. A node that went down after it was named as a leader stays: clients need the address of each leader.
      */
     private List<Broker> brokersFor(List<MetadataResponseTopic> topics) {
-        if (node.state().isCutOff()) {
+        if (catalog.isCutOff()) {
             return brokers();
         }
         return brokers().stream()
-                .filter(one -> !node.state().isDown(one.node.getNodeId()) || leads(one, topics))
+                .filter(one -> !one.node.isDown() || leads(one, topics))
                 .toList();
     }
 
     private static boolean leads(Broker broker, List<MetadataResponseTopic> topics) {
         return topics.stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .anyMatch(partition -> partition.leaderId() == broker.node.getNodeId());
+                .anyMatch(partition -> partition.leaderId() == broker.node.id());
     }
 
-    private static @Nullable String rack(NodeRow node) {
-        return node.getRack().isEmpty() ? null : node.getRack();
-    }
-
-    private boolean maySee(RequestContext context, String topic) {
-        return node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic);
-    }
-
-    private boolean permits(RequestContext context, String topic) {
-        return node.access().permits(context, "GetTopic", Need.topic(Action.ACTION_DESCRIBE, topic));
+    private static @Nullable String rack(NodeView node) {
+        return node.rack().isEmpty() ? null : node.rack();
     }
 
     private CompletableFuture<MetadataResponseTopic> topic(RequestContext context, Uuid id) {
+        MetadataResponseTopic unknown =
+                new MetadataResponseTopic().setTopicId(id).setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID);
         return find(
-                context,
-                () -> ids.find(id),
-                new MetadataResponseTopic().setTopicId(id).setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID));
+                () -> catalog.topic(context, TopicServiceGrpc.getGetTopicMethod(), ids.topicId(id)), unknown, unknown);
     }
 
     /** Reports that a topic does not exist only after a refresh of the metadata. Without one, clients get an error that they retry. */
     private CompletableFuture<MetadataResponseTopic> find(
-            RequestContext context, Supplier<@Nullable TopicRow> lookUp, MetadataResponseTopic unknown) {
-        Supplier<MetadataResponseTopic> answer = () -> {
-            TopicRow known = lookUp.get();
-            return known != null && permits(context, known.getName()) ? topic(known) : unknown;
-        };
-        if (lookUp.get() != null) {
-            return CompletableFuture.completedFuture(answer.get());
+            Supplier<@Nullable TopicView> lookUp, MetadataResponseTopic unknown, MetadataResponseTopic hidden) {
+        MetadataResponseTopic known = known(lookUp, hidden);
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
         }
-        return refresh.refreshed()
+        return catalog.refreshed()
                 .handleAsync(
-                        (ok, failure) ->
-                                failure == null ? answer.get() : unknown.setErrorCode(KafkaErrors.LEADER_NOT_AVAILABLE),
-                        node.executor());
+                        (ok, failure) -> failure == null
+                                ? Objects.requireNonNullElse(known(lookUp, hidden), unknown)
+                                : unknown.setErrorCode(KafkaErrors.LEADER_NOT_AVAILABLE),
+                        gateway.executor());
+    }
+
+    /** Null if this node knows no such topic. */
+    private @Nullable MetadataResponseTopic known(Supplier<@Nullable TopicView> lookUp, MetadataResponseTopic hidden) {
+        try {
+            TopicView topic = lookUp.get();
+            return topic == null ? null : topic(topic);
+        } catch (Refusal e) {
+            return hidden;
+        }
     }
 
     private CompletableFuture<MetadataResponseTopic> topic(RequestContext context, String name, boolean create) {
-        TopicRow known = node.state().image().topic(name);
-        if (known != null && maySee(context, name)) {
-            return CompletableFuture.completedFuture(topic(known));
-        }
-        if (known != null || !Topic.isValid(name)) {
-            return CompletableFuture.completedFuture(unknown(context, name));
+        MetadataResponseTopic known = known(context, name);
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
         }
         if (!create) {
-            return maySee(context, name)
-                    ? find(context, () -> node.state().image().topic(name), unknown(context, name))
-                    : CompletableFuture.completedFuture(unknown(context, name));
+            return find(() -> catalog.topic(context, name), unknown(name), hidden(name));
         }
         return topics.create(context, name).handle((created, failure) -> {
-            TopicRow now = node.state().image().topic(name);
+            TopicView now = catalog.find(context, name);
             if (now != null) {
                 return topic(now);
             }
@@ -193,41 +186,45 @@ public final class KafkaMetadata {
         });
     }
 
-    /** The answer is the same whether a hidden topic exists or not. */
-    private MetadataResponseTopic unknown(RequestContext context, String name) {
-        if (!Topic.isValid(name)) {
-            return missing(name, KafkaErrors.INVALID_TOPIC_EXCEPTION);
+    /** Null if the caller may see a topic with this name, and this node knows none. */
+    private @Nullable MetadataResponseTopic known(RequestContext context, String name) {
+        TopicView visible = catalog.find(context, name);
+        if (visible != null) {
+            return topic(visible);
         }
-        return missing(
-                name,
-                permits(context, name)
-                        ? KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION
-                        : KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
+        return Topic.isValid(name)
+                ? known(() -> catalog.topic(context, name), hidden(name))
+                : missing(name, KafkaErrors.INVALID_TOPIC_EXCEPTION);
+    }
+
+    private static MetadataResponseTopic unknown(String name) {
+        return missing(name, KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    /** The answer is the same whether a hidden topic exists or not. */
+    private static MetadataResponseTopic hidden(String name) {
+        return missing(name, KafkaErrors.TOPIC_AUTHORIZATION_FAILED);
     }
 
     private static MetadataResponseTopic missing(String name, short error) {
         return new MetadataResponseTopic().setName(name).setErrorCode(error);
     }
 
-    private MetadataResponseTopic topic(TopicRow topic) {
+    private MetadataResponseTopic topic(TopicView topic) {
         MetadataResponseTopic response =
-                new MetadataResponseTopic().setName(topic.getName()).setTopicId(ids.of(topic));
-        for (int p = 0; p < topic.getAssignmentsCount(); p++) {
-            GroupId group = MetadataImage.group(topic, p);
-            int leader = node.state().answeringLeader(group);
-            List<Integer> replicas = topic.getAssignments(p).getReplicaNodesList();
+                new MetadataResponseTopic().setName(topic.name()).setTopicId(ids.of(topic));
+        for (PartitionView partition : topic.partitions()) {
+            int leader = partition.leader();
             response.partitions()
                     .add(new MetadataResponsePartition()
-                            .setPartitionIndex(p)
+                            .setPartitionIndex(response.partitions().size())
                             .setErrorCode(leader == 0 ? KafkaErrors.LEADER_NOT_AVAILABLE : KafkaErrors.NONE)
                             .setLeaderId(leader == 0 ? -1 : leader)
-                            .setLeaderEpoch(LeaderEpochs.of(topic))
-                            .setReplicaNodes(replicas)
-                            .setOfflineReplicas(replicas.stream()
-                                    .filter(node.state()::isDown)
-                                    .toList())
-                            .setIsrNodes(replicas.stream()
-                                    .filter(one -> !node.state().isDown(one))
+                            .setLeaderEpoch(topic.leaderEpoch())
+                            .setReplicaNodes(partition.replicas())
+                            .setOfflineReplicas(partition.down())
+                            .setIsrNodes(partition.replicas().stream()
+                                    .filter(one -> !partition.down().contains(one))
                                     .toList()));
         }
         return response;
@@ -240,18 +237,17 @@ public final class KafkaMetadata {
             return response.setErrorCode(KafkaErrors.UNSUPPORTED_ENDPOINT_TYPE)
                     .setErrorMessage("connect by --bootstrap-server: the nodes have no separate controllers");
         }
-        response.setClusterId(node.state().clusterId())
-                .setControllerId(node.state().nodeId());
+        response.setClusterId(catalog.clusterId()).setControllerId(catalog.nodeId());
         if (request.includeClusterAuthorizedOperations()) {
             response.setClusterAuthorizedOperations(
                     permissions.operations(context, ResourceType.RESOURCE_TYPE_CLUSTER, ""));
         }
         for (Broker one : brokers()) {
-            boolean isDown = node.state().isDown(one.node.getNodeId());
+            boolean isDown = one.node.isDown();
             if (!isDown || request.includeFencedBrokers()) {
                 response.brokers()
                         .add(new DescribeClusterBroker()
-                                .setBrokerId(one.node.getNodeId())
+                                .setBrokerId(one.node.id())
                                 .setHost(one.address.getHost())
                                 .setPort(one.address.getPort())
                                 .setRack(rack(one.node))
@@ -266,12 +262,10 @@ public final class KafkaMetadata {
             RequestContext context, DescribeTopicPartitionsRequestData request) {
         PartitionPage page = new PartitionPage(request);
         Stream<String> names = request.topics().isEmpty()
-                ? VisibleTopics.of(node, context).map(TopicRow::getName)
+                ? catalog.topics(context).map(TopicView::name)
                 : request.topics().stream().map(TopicRequest::name);
         for (String name : names.distinct().filter(page::isAhead).sorted().toList()) {
-            TopicRow known = node.state().image().topic(name);
-            MetadataResponseTopic topic =
-                    known != null && maySee(context, name) ? topic(known) : unknown(context, name);
+            MetadataResponseTopic topic = Objects.requireNonNullElse(known(context, name), unknown(name));
             if (topic.errorCode() == KafkaErrors.NONE) {
                 topic.setTopicAuthorizedOperations(
                         permissions.operations(context, ResourceType.RESOURCE_TYPE_TOPIC, name));

@@ -2,15 +2,12 @@ package io.holdfast.node.gateway.kafka.topic;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
-import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.PartitionAssignment;
-import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.PartitionView;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.DescribeClusterRequest;
 import io.holdfast.v1.DescribeClusterResponse;
@@ -19,9 +16,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
@@ -38,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows how large replicas are, and which of them move to other nodes. Any thread. */
 public final class KafkaReplicas {
-    private final NodeContext node;
+    private final GatewayContext gateway;
     private final GatewayOperations operations;
 
-    public KafkaReplicas(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
+    public KafkaReplicas(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.operations = gateway.operations();
     }
 
     /** The sizes of this node's replicas. */
@@ -63,11 +62,13 @@ public final class KafkaReplicas {
             RequestContext context, DescribeClusterResponse found, DescribeLogDirsRequestData request) {
         BiPredicate<String, Integer> wanted =
                 named(request.topics(), DescribableLogDirTopic::topic, DescribableLogDirTopic::partitions);
+        Set<String> visible =
+                gateway.catalog().topics(context).map(TopicView::name).collect(Collectors.toSet());
         Map<String, DescribeLogDirsTopic> topics = new HashMap<>();
         for (ReplicaStatus replica : found.getReplicasList()) {
             String name = replica.getPartition().getTopic();
             int partition = replica.getPartition().getPartition();
-            if (wanted.test(name, partition) && VisibleTopics.has(node, context, name)) {
+            if (wanted.test(name, partition) && visible.contains(name)) {
                 topics.computeIfAbsent(name, key -> new DescribeLogDirsTopic().setName(key))
                         .partitions()
                         .add(new DescribeLogDirsPartition()
@@ -76,34 +77,42 @@ public final class KafkaReplicas {
             }
         }
         return new DescribeLogDirsResult()
-                .setLogDir(node.config().dataDirectory().toString())
+                .setLogDir(gateway.config().dataDirectory().toString())
                 .setTotalBytes(found.getFacts().getDiskBytes())
                 .setUsableBytes(found.getFacts().getDiskFreeBytes())
                 .setTopics(new ArrayList<>(topics.values()));
     }
 
     /** The moves that the cluster makes, for example while a node is drained. */
-    public ListPartitionReassignmentsResponseData listMoves(
+    public CompletableFuture<ListPartitionReassignmentsResponseData> listMoves(
+            RequestContext context, ListPartitionReassignmentsRequestData request) {
+        return operations
+                .checked(
+                        context,
+                        ClusterServiceGrpc.getDescribeClusterMethod(),
+                        DescribeClusterRequest.getDefaultInstance(),
+                        checked -> CompletableFuture.completedFuture(moves(checked, request)))
+                .exceptionally(failure -> new ListPartitionReassignmentsResponseData()
+                        .setErrorCode(KafkaErrors.ofCluster(failure))
+                        .setErrorMessage(KafkaErrors.message(failure)));
+    }
+
+    private ListPartitionReassignmentsResponseData moves(
             RequestContext context, ListPartitionReassignmentsRequestData request) {
         ListPartitionReassignmentsResponseData response =
                 new ListPartitionReassignmentsResponseData().setErrorMessage(null);
-        try {
-            node.access().check(context, "DescribeCluster", Need.cluster(Action.ACTION_DESCRIBE));
-        } catch (Refusal e) {
-            return response.setErrorCode(KafkaErrors.ofCluster(e)).setErrorMessage(e.getMessage());
-        }
         BiPredicate<String, Integer> wanted = named(
                 request.topics(),
                 ListPartitionReassignmentsTopics::name,
                 ListPartitionReassignmentsTopics::partitionIndexes);
-        for (TopicRow topic : node.state().image().topics().values()) {
-            List<OngoingPartitionReassignment> moves = moves(topic).stream()
-                    .filter(one -> wanted.test(topic.getName(), one.partitionIndex()))
+        for (TopicView topic : gateway.catalog().topics(context).toList()) {
+            List<OngoingPartitionReassignment> moves = moves(topic.partitions()).stream()
+                    .filter(one -> wanted.test(topic.name(), one.partitionIndex()))
                     .toList();
-            if (!moves.isEmpty() && VisibleTopics.has(node, context, topic.getName())) {
+            if (!moves.isEmpty()) {
                 response.topics()
                         .add(new OngoingTopicReassignment()
-                                .setName(topic.getName())
+                                .setName(topic.name())
                                 .setPartitions(moves));
             }
         }
@@ -122,19 +131,18 @@ public final class KafkaReplicas {
     }
 
     /** As in Kafka, a partition that moves has the replicas from before and after the move. */
-    static List<OngoingPartitionReassignment> moves(TopicRow topic) {
+    static List<OngoingPartitionReassignment> moves(List<PartitionView> partitions) {
         List<OngoingPartitionReassignment> moves = new ArrayList<>();
-        for (int p = 0; p < topic.getAssignmentsCount(); p++) {
-            PartitionAssignment one = topic.getAssignments(p);
-            if (one.getUnconfirmedChange() != 0 && one.getArrivingNodesCount() + one.getLeavingNodesCount() > 0) {
+        for (int p = 0; p < partitions.size(); p++) {
+            PartitionView one = partitions.get(p);
+            if (!one.arriving().isEmpty() || !one.leaving().isEmpty()) {
                 moves.add(new OngoingPartitionReassignment()
                         .setPartitionIndex(p)
-                        .setReplicas(
-                                Stream.concat(one.getReplicaNodesList().stream(), one.getLeavingNodesList().stream())
-                                        .distinct()
-                                        .toList())
-                        .setAddingReplicas(one.getArrivingNodesList())
-                        .setRemovingReplicas(one.getLeavingNodesList()));
+                        .setReplicas(Stream.concat(one.replicas().stream(), one.leaving().stream())
+                                .distinct()
+                                .toList())
+                        .setAddingReplicas(one.arriving())
+                        .setRemovingReplicas(one.leaving()));
             }
         }
         return moves;

@@ -19,7 +19,7 @@ import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.TOMBSTONES_MS;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.admin.TopicSettings;
+import io.holdfast.node.gateway.GatewaySettings;
 import io.holdfast.v1.Compaction;
 import io.holdfast.v1.TopicConfig;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * fields, because other protocols change only those.
  */
 final class KafkaTopicSettings {
-    private static final long MILLIS_MAX = TopicSettings.SECONDS_MAX * 1000;
+    private static final long MILLIS_MAX = GatewaySettings.DURATION_MS_MAX;
     /** Larger sizes are no limit. The numbers of JavaScript are exact up to here. */
     private static final long BYTES_MAX = 1L << 53;
 
@@ -191,7 +191,7 @@ final class KafkaTopicSettings {
                 .ifPresent(ms -> compaction.setKeepTombstones(Durations.fromMillis(Math.min(ms, MILLIS_MAX))));
         number(settings, COMPACTION_LAG_MS)
                 .ifPresent(ms -> compaction.setAfter(Durations.fromMillis(Math.min(ms, MILLIS_MAX))));
-        limit(settings, COMPACTION_DELAY_MS, TopicSettings.YEAR_SECONDS * 1000)
+        limit(settings, COMPACTION_DELAY_MS, GatewaySettings.COMPACTION_DELAY_MS_MAX)
                 .ifPresent(ms -> compaction.setWithin(Durations.fromMillis(Math.max(ms, 1000))));
         return compaction.build();
     }

@@ -2,15 +2,12 @@ package io.holdfast.node.gateway.kafka.topic;
 
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.gateway.kafka.log.KafkaOffsetLookup;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.placement.TopicPlan;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.CreateTopicResponse;
@@ -56,20 +53,20 @@ public final class KafkaTopics {
     private static final short TOPICS_HAVE_IDS = 6;
     private static final long ALL_RECORDS = -1;
 
-    private final NodeContext node;
+    private final GatewayContext gateway;
     private final GatewayOperations operations;
     private final KafkaTopicIds ids;
 
-    public KafkaTopics(NodeContext node, GatewayOperations operations) {
-        this.node = node;
-        this.operations = operations;
-        this.ids = new KafkaTopicIds(node.state());
+    public KafkaTopics(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.operations = gateway.operations();
+        this.ids = new KafkaTopicIds(gateway.catalog());
     }
 
     /** Creates a topic that a client has named, with the settings of the cluster. */
     public CompletableFuture<CreateTopicResponse> create(RequestContext context, String name) {
         TopicConfig config = TopicConfig.newBuilder()
-                .setPartitions(node.config().kafkaPartitions())
+                .setPartitions(gateway.config().kafkaPartitions())
                 .build();
         return create(context, name, config, false);
     }
@@ -77,23 +74,21 @@ public final class KafkaTopics {
     private CompletableFuture<CreateTopicResponse> create(
             RequestContext context, String name, TopicConfig config, boolean validateOnly) {
         // A topic keeps its partitioner, so an outdated feature level must not choose it.
-        MetadataImage known = node.state().image();
-        CompletableFuture<MetadataImage> current = known.supports(2)
-                ? CompletableFuture.completedFuture(known)
-                : node.metadata().current(context.left());
-        return current.thenCompose(image -> operations.call(
-                context,
-                TopicServiceGrpc.getCreateTopicMethod(),
-                CreateTopicRequest.newBuilder()
-                        .setName(name)
-                        .setConfig(
-                                image.supports(2)
-                                        ? config.toBuilder()
-                                                .setPartitioner(Partitioner.PARTITIONER_KAFKA)
-                                                .build()
-                                        : KafkaTopicSettings.atFirstLevel(config))
-                        .setPlanOnly(validateOnly)
-                        .build()));
+        return gateway.catalog()
+                .supportsNow(context, 2)
+                .thenCompose(isSupported -> operations.call(
+                        context,
+                        TopicServiceGrpc.getCreateTopicMethod(),
+                        CreateTopicRequest.newBuilder()
+                                .setName(name)
+                                .setConfig(
+                                        isSupported
+                                                ? config.toBuilder()
+                                                        .setPartitioner(Partitioner.PARTITIONER_KAFKA)
+                                                        .build()
+                                                : KafkaTopicSettings.atFirstLevel(config))
+                                .setPlanOnly(validateOnly)
+                                .build()));
     }
 
     public CompletableFuture<CreateTopicsResponseData> create(RequestContext context, CreateTopicsRequestData request) {
@@ -143,7 +138,7 @@ public final class KafkaTopics {
         return result.setTopicId(ids.of(response.getTopic().getTopicId()))
                 .setNumPartitions(config.getPartitions())
                 .setReplicationFactor((short) config.getReplicas())
-                .setConfigs(KafkaConfigs.settings(config, node).stream()
+                .setConfigs(KafkaConfigs.settings(config, gateway.settings()).stream()
                         .map(one -> new CreatableTopicConfigs()
                                 .setName(one.name())
                                 .setValue(one.value())
@@ -155,11 +150,10 @@ public final class KafkaTopics {
     private short creationError(Throwable failure, TopicConfig config) {
         short error = KafkaErrors.of(failure);
         if (error == KafkaErrors.INVALID_REQUEST
-                && config.getMaxMessageBytes() > node.config().limits().batchBytesMax()) {
+                && config.getMaxMessageBytes() > gateway.config().limits().batchBytesMax()) {
             return KafkaErrors.INVALID_CONFIG;
         }
-        boolean lacksNodes =
-                config.getReplicas() > TopicPlan.takers(node.state().image()).size();
+        boolean lacksNodes = config.getReplicas() > gateway.settings().replicasMax();
         return error == KafkaErrors.INVALID_REQUEST && lacksNodes ? KafkaErrors.INVALID_REPLICATION_FACTOR : error;
     }
 
@@ -178,7 +172,7 @@ public final class KafkaTopics {
         return config.setPartitions(
                         topic.numPartitions() > 0
                                 ? topic.numPartitions()
-                                : node.config().kafkaPartitions())
+                                : gateway.config().kafkaPartitions())
                 .setReplicas(odd(topic.replicationFactor()))
                 .build();
     }
@@ -206,15 +200,24 @@ public final class KafkaTopics {
     private CompletableFuture<DeletableTopicResult> delete(RequestContext context, DeleteTopicState topic) {
         DeletableTopicResult result =
                 new DeletableTopicResult().setName(topic.name()).setTopicId(topic.topicId());
-        TopicRow byId = topic.name() == null ? ids.find(topic.topicId()) : null;
+        TopicView byId;
+        try {
+            byId = topic.name() == null
+                    ? gateway.catalog()
+                            .topic(context, TopicServiceGrpc.getDeleteTopicMethod(), ids.topicId(topic.topicId()))
+                    : null;
+        } catch (Refusal e) {
+            return CompletableFuture.completedFuture(
+                    result.setErrorCode(KafkaErrors.of(e)).setErrorMessage(KafkaErrors.message(e)));
+        }
         if (topic.name() == null && byId == null) {
             return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_ID));
         }
         DeleteTopicRequest request = byId == null
                 ? DeleteTopicRequest.newBuilder().setName(topic.name()).build()
                 : DeleteTopicRequest.newBuilder()
-                        .setName(byId.getName())
-                        .setTopicId(byId.getTopicId())
+                        .setName(byId.name())
+                        .setTopicId(byId.id())
                         .build();
         return operations
                 .call(context, TopicServiceGrpc.getDeleteTopicMethod(), request)
@@ -245,10 +248,10 @@ public final class KafkaTopics {
     private CompletableFuture<CreatePartitionsTopicResult> addPartitions(
             RequestContext context, CreatePartitionsTopic topic, boolean validateOnly) {
         CreatePartitionsTopicResult result = new CreatePartitionsTopicResult().setName(topic.name());
-        TopicRow row = node.state().image().topic(topic.name());
-        if (row != null && topic.count() <= row.getAssignmentsCount()) {
+        TopicView known = gateway.catalog().find(context, topic.name());
+        if (known != null && topic.count() <= known.partitionCount()) {
             return CompletableFuture.completedFuture(result.setErrorCode(KafkaErrors.INVALID_PARTITIONS)
-                    .setErrorMessage("use a number above " + row.getAssignmentsCount()
+                    .setErrorMessage("use a number above " + known.partitionCount()
                             + ", which is the current number of partitions"));
         }
         return operations
@@ -299,21 +302,19 @@ public final class KafkaTopics {
                         context,
                         TopicServiceGrpc.getTrimTopicMethod(),
                         trim,
-                        checked -> KafkaOffsetLookup.end(operations, checked, partition)
-                                .thenCompose(end -> {
-                                    if (asked.offset() > end) {
-                                        throw Refusal.of(
-                                                ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
-                                                "use an offset up to " + end + ", which is the end of the partition");
-                                    }
-                                    return operations.call(
-                                            checked,
-                                            TopicServiceGrpc.getTrimTopicMethod(),
-                                            trim.toBuilder()
-                                                    .setBeforeOffset(
-                                                            asked.offset() == ALL_RECORDS ? end : asked.offset())
-                                                    .build());
-                                }))
+                        checked -> gateway.partitions().end(checked, partition).thenCompose(end -> {
+                            if (asked.offset() > end) {
+                                throw Refusal.of(
+                                        ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                                        "use an offset up to " + end + ", which is the end of the partition");
+                            }
+                            return operations.call(
+                                    checked,
+                                    TopicServiceGrpc.getTrimTopicMethod(),
+                                    trim.toBuilder()
+                                            .setBeforeOffset(asked.offset() == ALL_RECORDS ? end : asked.offset())
+                                            .build());
+                        }))
                 .handle((ok, failure) -> failure == null
                         ? result.setLowWatermark(ok.getLogStartOffset())
                         : result.setLowWatermark(-1).setErrorCode(KafkaErrors.of(failure)));

@@ -9,9 +9,11 @@ import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.PartitionAssignment;
-import io.holdfast.node.consumer.GroupOffsets.Place;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.Place;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
@@ -72,8 +74,9 @@ class KafkaShareSessionTest {
     @Test
     void shouldReleaseRecordsThatComeAfterItsEnd() throws IOException {
         addOperations();
-        NodeContext node = new NodeContext(null, state, null, null, null, null, null, null, Runnable::run, null);
-        KafkaShareSession session = new KafkaShareSession(node, operations, "g", "m");
+        NodeContext node = new NodeContext(
+                null, state, null, new AccessControl(state, false, null), null, null, null, null, Runnable::run, null);
+        KafkaShareSession session = new KafkaShareSession(new GatewayContext(node, operations, null), "g", "m");
         List<Place> from = List.of(new Place(createTopic(), 0));
         CompletableFuture<?> leased = session.lease(RequestContext.ofNode(1), from, 10, 1 << 20, 1_000);
 

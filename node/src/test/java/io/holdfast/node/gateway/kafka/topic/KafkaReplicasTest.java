@@ -2,8 +2,7 @@ package io.holdfast.node.gateway.kafka.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.v1.PartitionAssignment;
-import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.gateway.PartitionView;
 import java.util.List;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.junit.jupiter.api.Test;
@@ -11,19 +10,13 @@ import org.junit.jupiter.api.Test;
 class KafkaReplicasTest {
     @Test
     void shouldShowOnlyPartitionsWhoseNodesChange() {
-        PartitionAssignment settled = PartitionAssignment.newBuilder()
-                .addAllReplicaNodes(List.of(1, 2, 4))
-                .build();
-        TopicRow topic = TopicRow.newBuilder()
-                .addAssignments(settled)
-                .addAssignments(settled.toBuilder().setUnconfirmedChange(7)) // only its leader changes
-                .addAssignments(settled.toBuilder()
-                        .setUnconfirmedChange(8)
-                        .addArrivingNodes(4)
-                        .addLeavingNodes(3))
-                .build();
+        List<Integer> replicas = List.of(1, 2, 4);
+        List<PartitionView> partitions = List.of(
+                new PartitionView(1, replicas, List.of(), List.of(), List.of()),
+                new PartitionView(2, replicas, List.of(1), List.of(), List.of()), // only its leader changes
+                new PartitionView(1, replicas, List.of(), List.of(4), List.of(3)));
 
-        assertThat(KafkaReplicas.moves(topic))
+        assertThat(KafkaReplicas.moves(partitions))
                 .containsExactly(new OngoingPartitionReassignment()
                         .setPartitionIndex(2)
                         .setReplicas(List.of(1, 2, 4, 3))

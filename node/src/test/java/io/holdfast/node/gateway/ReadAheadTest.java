@@ -1,9 +1,9 @@
-package io.holdfast.node.gateway.kafka.log;
+package io.holdfast.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.node.gateway.kafka.log.ReadAhead.Place;
+import io.holdfast.node.gateway.ReadAhead.Position;
 import io.holdfast.v1.ReadResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +38,11 @@ class ReadAheadTest {
     }
 
     private void start(long offset) {
-        ahead.start(new Place(GROUP, offset), 100, () -> CompletableFuture.completedFuture(EARLY));
+        ahead.start(new Position(GROUP, offset), 100, () -> CompletableFuture.completedFuture(EARLY));
     }
 
     private ReadResponse take(long offset, int bytesMax) {
-        return ahead.takeOr(new Place(GROUP, offset), bytesMax, () -> CompletableFuture.completedFuture(LATE))
+        return ahead.takeOr(new Position(GROUP, offset), bytesMax, () -> CompletableFuture.completedFuture(LATE))
                 .join();
     }
 
@@ -67,7 +67,7 @@ class ReadAheadTest {
 
     @Test
     void shouldReadAgainAfterAFailure() {
-        ahead.start(new Place(GROUP, 10), 100, () -> CompletableFuture.failedFuture(new IllegalStateException()));
+        ahead.start(new Position(GROUP, 10), 100, () -> CompletableFuture.failedFuture(new IllegalStateException()));
         assertThat(take(10, 100)).isEqualTo(LATE);
     }
 }

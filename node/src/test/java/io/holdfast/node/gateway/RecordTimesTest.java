@@ -1,10 +1,9 @@
-package io.holdfast.node.gateway.kafka.log;
+package io.holdfast.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.holdfast.consensus.component.ReadableLog;
-import io.holdfast.node.gateway.kafka.log.RecordTimes.Found;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
@@ -22,33 +21,33 @@ class RecordTimesTest {
     @Test
     void shouldStopBeforeTheRecordIfItIsTooFarAway() {
         Log log = new Log(10, 20, 30, 40, 50);
-        assertThat(search(log, 2 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new Found(2, 45));
-        assertThat(search(log, 5 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new Found(4, 50));
+        assertThat(search(log, 2 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new TimedOffset(2, 45));
+        assertThat(search(log, 5 * BATCH_BYTES).firstFrom(45, 0, 5)).isEqualTo(new TimedOffset(4, 50));
     }
 
     @Test
     void shouldLookForTheNewestRecordOnlyAtTheEnd() {
         Log log = new Log(90, 20, 50, 40);
-        assertThat(search(log, 2 * BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(new Found(2, 50));
+        assertThat(search(log, 2 * BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(new TimedOffset(2, 50));
     }
 
     @Test
     void shouldFindTheNewestRecordInABatchThatIsLargerThanTheLimit() {
         Log log = new Log(10, 20);
-        assertThat(search(log, 1).newest(log::keeping, 2)).isEqualTo(new Found(1, 20));
+        assertThat(search(log, 1).newest(log::keeping, 2)).isEqualTo(new TimedOffset(1, 20));
     }
 
     /** A small batch can be large when it is decompressed. */
     @Test
     void shouldCountWhatItDecodes() {
         Log log = new Log(-1, -1, -1, -1);
-        assertThat(search(log, 3 * BATCH_BYTES).firstFrom(45, 0, 4)).isEqualTo(new Found(2, 45));
+        assertThat(search(log, 3 * BATCH_BYTES).firstFrom(45, 0, 4)).isEqualTo(new TimedOffset(2, 45));
     }
 
     @Test
     void shouldNotReadTheWholeLogIfItsLastRecordsHaveNoTime() {
         Log log = new Log(10, -1, -1, -1);
-        assertThat(search(log, BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(Found.NONE);
+        assertThat(search(log, BATCH_BYTES).newest(log::keeping, 4)).isEqualTo(TimedOffset.NONE);
     }
 
     @Test

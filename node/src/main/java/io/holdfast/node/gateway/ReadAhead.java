@@ -1,4 +1,4 @@
-package io.holdfast.node.gateway.kafka.log;
+package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.v1.ReadResponse;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that were read before a consumer has asked for them. Kafka's consumers send the next fetch only after they have decoded the last
+ * Records that were read before a consumer has asked for them. Consumers such as Kafka's send the next fetch only after they have decoded the last
  * response, so the node reads meanwhile. It keeps few reads, and each for a second. Any thread.
  */
 final class ReadAhead {
@@ -22,10 +22,10 @@ final class ReadAhead {
     private final int readsMax;
     private final Executor executor;
     private final ScheduledExecutorService timer;
-    private final Map<Place, Read> reads = new HashMap<>();
+    private final Map<Position, Read> reads = new HashMap<>();
 
     /** @param group differs between a topic and a later one with its name */
-    record Place(GroupId group, long offset) {}
+    record Position(GroupId group, long offset) {}
 
     private record Read(int bytesMax, CompletableFuture<ReadResponse> result, Future<?> expiry) {}
 
@@ -36,26 +36,27 @@ final class ReadAhead {
     }
 
     /** Starts a read on the executor, unless too many are kept. */
-    synchronized void start(Place place, int bytesMax, Supplier<CompletableFuture<ReadResponse>> read) {
-        if (reads.size() < readsMax && !reads.containsKey(place)) {
+    synchronized void start(Position position, int bytesMax, Supplier<CompletableFuture<ReadResponse>> read) {
+        if (reads.size() < readsMax && !reads.containsKey(position)) {
             CompletableFuture<ReadResponse> result =
                     CompletableFuture.supplyAsync(read, executor).thenCompose(found -> found);
-            Runnable forget = () -> remove(place);
+            Runnable forget = () -> remove(position);
             Future<?> expiry = timer.schedule(forget, KEEP_MS, TimeUnit.MILLISECONDS);
-            reads.put(place, new Read(bytesMax, result, expiry));
+            reads.put(position, new Read(bytesMax, result, expiry));
         }
     }
 
     /** Returns what was read ahead if it has at most this size. Otherwise, and if that read has failed, it reads now. */
-    CompletableFuture<ReadResponse> takeOr(Place place, int bytesMax, Supplier<CompletableFuture<ReadResponse>> read) {
-        Read ahead = remove(place);
+    CompletableFuture<ReadResponse> takeOr(
+            Position position, int bytesMax, Supplier<CompletableFuture<ReadResponse>> read) {
+        Read ahead = remove(position);
         return ahead == null || ahead.bytesMax > bytesMax
                 ? read.get()
                 : ahead.result.exceptionallyCompose(failure -> read.get());
     }
 
-    private synchronized @Nullable Read remove(Place place) {
-        Read read = reads.remove(place);
+    private synchronized @Nullable Read remove(Position position) {
+        Read read = reads.remove(position);
         if (read != null) {
             read.expiry.cancel(false);
         }

@@ -1,4 +1,4 @@
-package io.holdfast.node.gateway.kafka.log;
+package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.component.ReadableLog;
 import io.holdfast.record.RecordBatch;
@@ -30,11 +30,6 @@ final class RecordTimes {
     /** Bytes that were examined, and bytes that were decoded. */
     private long bytesSpent;
 
-    /** A record and its time in ms. */
-    record Found(long offset, long timeMs) {
-        static final Found NONE = new Found(-1, -1);
-    }
-
     /**
      * @param bytesMax how much the search may read and decode. It examines at least one batch
      * @param beforeRead ends the search by throwing an exception
@@ -49,20 +44,20 @@ final class RecordTimes {
      * The first record between two offsets that has this time or a later one. If the search reaches its limit, the result is the first offset
      * that it has not examined: a reader that starts there misses no such record.
      */
-    Found firstFrom(long timeMs, long from, long end) {
+    TimedOffset firstFrom(long timeMs, long from, long end) {
         for (RecordBatch batch = next(from, end); batch != null; batch = next(after(batch), end)) {
             if (batch.maxTimestampMs() < 0 || batch.maxTimestampMs() >= timeMs) {
-                for (Found record : decode(batch, from)) {
-                    if (record.timeMs >= timeMs) {
+                for (TimedOffset record : decode(batch, from)) {
+                    if (record.timeMs() >= timeMs) {
                         return record;
                     }
                 }
             }
             if (bytesSpent >= bytesMax && after(batch) < end) {
-                return new Found(after(batch), timeMs);
+                return new TimedOffset(after(batch), timeMs);
             }
         }
-        return Found.NONE;
+        return TimedOffset.NONE;
     }
 
     /**
@@ -70,7 +65,7 @@ final class RecordTimes {
      *
      * @param keeping gives the offset from which on the log has at most so many bytes
      */
-    Found newest(LongUnaryOperator keeping, long end) {
+    TimedOffset newest(LongUnaryOperator keeping, long end) {
         // The last batch may be larger than the limit, and compaction may have removed the last records.
         for (long bytes = bytesMax; ; bytes *= 2) {
             long from = Math.min(keeping.applyAsLong(bytes), end);
@@ -79,7 +74,7 @@ final class RecordTimes {
                 return newestRecord(newest, from);
             }
             if (from <= log.startOffset()) {
-                return Found.NONE;
+                return TimedOffset.NONE;
             }
         }
     }
@@ -90,7 +85,7 @@ final class RecordTimes {
         long newestMs = -1;
         for (RecordBatch batch = next(from, end); batch != null; batch = next(after(batch), end)) {
             boolean isTrimmed = batch.baseOffset() < from;
-            long timeMs = isTrimmed ? newestRecord(batch, from).timeMs : batch.maxTimestampMs();
+            long timeMs = isTrimmed ? newestRecord(batch, from).timeMs() : batch.maxTimestampMs();
             if (timeMs > newestMs || newestMs < 0) {
                 newest = batch;
                 newestMs = timeMs;
@@ -99,10 +94,10 @@ final class RecordTimes {
         return newest;
     }
 
-    private Found newestRecord(RecordBatch batch, long from) {
-        Found newest = Found.NONE;
-        for (Found record : decode(batch, from)) {
-            newest = record.timeMs > newest.timeMs ? record : newest;
+    private TimedOffset newestRecord(RecordBatch batch, long from) {
+        TimedOffset newest = TimedOffset.NONE;
+        for (TimedOffset record : decode(batch, from)) {
+            newest = record.timeMs() > newest.timeMs() ? record : newest;
         }
         return newest;
     }
@@ -124,12 +119,12 @@ final class RecordTimes {
     }
 
     /** The records of a batch from an offset on. */
-    private List<Found> decode(RecordBatch batch, long from) {
-        List<Found> records = new ArrayList<>();
+    private List<TimedOffset> decode(RecordBatch batch, long from) {
+        List<TimedOffset> records = new ArrayList<>();
         batch.forEachStored((int) Math.max(0, from - batch.baseOffset()), (delta, record) -> {
             bytesSpent += RECORD_BYTES + record.sizeInBytes();
             if (batch.baseOffset() + delta >= from) {
-                records.add(new Found(batch.baseOffset() + delta, record.timestampMs()));
+                records.add(new TimedOffset(batch.baseOffset() + delta, record.timestampMs()));
             }
         });
         return records;
