@@ -42,9 +42,11 @@ import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** TransactionService as a program without the Java client calls it. */
+@Tag("both-engines")
 class TransactionServiceIT {
     private static EmbeddedCluster cluster;
     private static HoldfastClient client;
