@@ -154,6 +154,17 @@ class QueueTransactionsTest {
         assertThat(views.counts(other).getReady()).isEqualTo(2);
     }
 
+    @Test
+    void shouldHoldAllKeysOfANewPartitionWhileItsParentHasUncommittedRecords() {
+        queues.order = QueueOrder.QUEUE_ORDER_KEYED;
+        partition.append(FIRST, "a");
+        assertThat(views.heldKeys(GROUP, 1, 0)).isEqualTo(HeldKeys.ALL);
+
+        partition.end(FIRST, false);
+
+        assertThat(views.heldKeys(GROUP, 1, 0)).isEqualTo(HeldKeys.NONE);
+    }
+
     // ---- settlements
 
     @Test
