@@ -6,7 +6,7 @@ import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.producer.ProducerTable.Decision;
 import io.holdfast.consensus.producer.ProducerTable.Verdict;
-import io.holdfast.consensus.queue.QueueTable;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.transaction.OpenTransactions;

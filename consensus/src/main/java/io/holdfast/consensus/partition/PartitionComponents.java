@@ -12,7 +12,7 @@ import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.queue.QueueResources;
-import io.holdfast.consensus.queue.QueueTable;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.schedule.ScheduleResources;

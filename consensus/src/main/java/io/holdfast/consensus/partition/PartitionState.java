@@ -8,7 +8,7 @@ import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.producer.ProducerTable;
-import io.holdfast.consensus.queue.QueueTable;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.AppendCommand;

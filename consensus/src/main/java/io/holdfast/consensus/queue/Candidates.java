@@ -1,5 +1,8 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.Status;
+import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.RunPhase;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.QueueDeadMoved;
 import io.holdfast.internal.v1.QueueDeadTarget;

@@ -1,6 +1,8 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.queue.state.DeadLetters;
+import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueOpen;
 import io.holdfast.v1.ErrorReason;

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.QueueRequest.Acquire;
 import io.holdfast.consensus.queue.ReadyWaiters.Waiter;
+import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.AwakeClock;
+import io.holdfast.consensus.queue.state.QueueTable;
 import java.util.function.LongSupplier;
 
 /**

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.QueueDecide;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.QueueRedrive;

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.StatusRange;
 import java.util.Arrays;
 import java.util.List;
 

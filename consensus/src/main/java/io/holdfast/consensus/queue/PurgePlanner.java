@@ -1,6 +1,10 @@
 package io.holdfast.consensus.queue;
 
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.queue.state.Purges;
+import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.Status;
+import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.PartitionPurge;

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import io.holdfast.consensus.Leadership;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.EntryProposer;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.storage.log.LogSlice;

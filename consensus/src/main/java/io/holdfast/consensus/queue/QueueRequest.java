@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.component.CommandQueue;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
 import java.util.List;

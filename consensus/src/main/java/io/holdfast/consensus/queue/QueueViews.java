@@ -1,6 +1,9 @@
 package io.holdfast.consensus.queue;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.StatusMap;
+import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.ExplainRecordResponse;
 import io.holdfast.v1.MemberLeases;

@@ -1,5 +1,8 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.Status;
+import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;
 import io.holdfast.internal.v1.RunPhase;

@@ -1,5 +1,7 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.record.KeyHash;
 import java.util.ArrayList;

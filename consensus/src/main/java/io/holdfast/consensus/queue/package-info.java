@@ -1,4 +1,4 @@
-/** Queue groups: what each has done with a partition's records, and the leader's side of handing them out. */
+/** Queue groups: how the leader of a partition hands out its records. The replicated state is in {@code state}. */
 @NullMarked
 package io.holdfast.consensus.queue;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.consumer.ConsumerGroupTable;
-import io.holdfast.consensus.queue.QueueTable;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.StoredRow;

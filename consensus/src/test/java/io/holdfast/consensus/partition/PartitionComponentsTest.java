@@ -3,7 +3,7 @@ package io.holdfast.consensus.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.component.TableType;
-import io.holdfast.consensus.queue.QueueTable;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueReply;
 import java.nio.file.Path;

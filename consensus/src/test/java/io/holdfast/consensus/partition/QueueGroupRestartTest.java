@@ -3,7 +3,7 @@ package io.holdfast.consensus.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.proposal.BatchAppend;
-import io.holdfast.consensus.queue.QueueTable;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;
 import io.holdfast.internal.v1.QueueCommand;

@@ -3,6 +3,9 @@ package io.holdfast.consensus.queue;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.Status;
+import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.QueueRedrive;
@@ -222,7 +225,7 @@ class DeliveryOrderSimulationTest {
         }
 
         private Status status(long offset) {
-            io.holdfast.consensus.queue.StatusRange run = state().runs().at(offset);
+            StatusRange run = state().runs().at(offset);
             return run == null ? Status.UNTOUCHED : run.status();
         }
 
@@ -242,7 +245,7 @@ class DeliveryOrderSimulationTest {
             List<Long> allowed = new ArrayList<>();
             for (long offset = 0; offset < queues.partition.keys.size(); offset++) {
                 String key = queues.isKeyed() ? queues.partition.keys.get((int) offset) : "";
-                io.holdfast.consensus.queue.StatusRange run = state().runs().at(offset);
+                StatusRange run = state().runs().at(offset);
                 RunPhase phase = state().phase(offset);
                 boolean waits = phase == RunPhase.RUN_PHASE_WAITING
                         && run != null

@@ -4,6 +4,7 @@ import static io.holdfast.consensus.queue.TestQueues.GROUP;
 import static io.holdfast.consensus.queue.TestQueues.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueOrder;

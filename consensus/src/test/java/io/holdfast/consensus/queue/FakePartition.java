@@ -9,6 +9,9 @@ import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.FakeEntries;
 import io.holdfast.consensus.component.Stamps;
+import io.holdfast.consensus.queue.state.QueueRows;
+import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.QueueCommand;
@@ -124,18 +127,11 @@ final class FakePartition implements QueuePartition {
     void restart(Consumer<QueueRow.Builder> change) {
         List<QueueRow> rows = new ArrayList<>();
         for (QueueState state : table.states()) {
-            QueueRow.Builder row = rowOf(state).toBuilder();
+            QueueRow.Builder row = QueueRows.rowOf(state).toBuilder();
             change.accept(row);
             rows.add(row.build());
         }
         table = QueueTable.of(table.clockMs(), rows);
-    }
-
-    /** All of a group in one row, as old checkpoints have it. */
-    static QueueRow rowOf(QueueState state) {
-        QueueRow.Builder row = state.row().toBuilder();
-        state.runs().all().forEach(run -> row.addRuns(run.row()));
-        return row.build();
     }
 
     AppliedEntry nextEntry() {

@@ -2,6 +2,8 @@ package io.holdfast.consensus.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.queue.state.Status;
+import io.holdfast.consensus.queue.state.StatusRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongToIntFunction;

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.queue.state.Purges;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.ErrorReason;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.partition.TableReplica;
+import io.holdfast.consensus.queue.state.QueueTable;
+import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.OffsetRange;

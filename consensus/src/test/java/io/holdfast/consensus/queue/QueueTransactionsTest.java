@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Stamps;
+import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.TransactionStamp;

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.queue.state.EndedLeases;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.QueueRun;
 import io.holdfast.v1.ErrorReason;

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.DeadRecord;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * order of the Raft log. There is therefore at most one live lease per record, and a settlement is accepted if and only if its lease is
  * live.
  */
-final class QueueState {
-    static final String LEASE_RAN_OUT = "the lease ran out";
+public final class QueueState {
+    public static final String LEASE_RAN_OUT = "the lease ran out";
     /** Most gaps that aborted records add. The group finds further ones when it reads the log. */
-    static final int GAPS_MAX = 1000;
+    public static final int GAPS_MAX = 1000;
 
     private final long groupId;
     private final Progress progress;
@@ -50,7 +50,7 @@ final class QueueState {
     }
 
     /** For questions: the state of a group, or the one that it would have if it started at this offset. */
-    static QueueState orUnstarted(@Nullable QueueState state, long startOffset) {
+    public static QueueState orUnstarted(@Nullable QueueState state, long startOffset) {
         return state != null ? state : new QueueState(0, startOffset, 0);
     }
 
@@ -93,7 +93,7 @@ final class QueueState {
         }
     }
 
-    static boolean isReady(Status status, long clockMs) {
+    public static boolean isReady(Status status, long clockMs) {
         return status.phase() == RunPhase.RUN_PHASE_READY
                 || (status.phase() == RunPhase.RUN_PHASE_WAITING && status.dueMs() <= clockMs);
     }
@@ -191,7 +191,7 @@ final class QueueState {
     }
 
     /** Records that all dead records with lower numbers are in the dead-letter topic. */
-    void deadMoved(long belowNumber) {
+    public void deadMoved(long belowNumber) {
         for (DeadRecord moved : dead.moved(belowNumber)) {
             StatusRange run = progress.runs().at(moved.getOffset());
             if (run != null && run.status().phase() == RunPhase.RUN_PHASE_DEAD) {
@@ -206,7 +206,7 @@ final class QueueState {
     }
 
     /** The result that a redrive would have. */
-    RedriveState canRedrive(long offset, long number, long startOfLog) {
+    public RedriveState canRedrive(long offset, long number, long startOfLog) {
         if (dead.wasRedriven(number)) {
             return RedriveState.REDRIVE_STATE_ALREADY;
         }
@@ -326,11 +326,11 @@ final class QueueState {
 
     // ---- questions
 
-    long groupId() {
+    public long groupId() {
         return groupId;
     }
 
-    long floor() {
+    public long floor() {
         return progress.floor();
     }
 
@@ -338,20 +338,20 @@ final class QueueState {
      * The first offset that the group still needs: that of a record that is not settled, or dead and not in the dead-letter topic yet. The
      * latter can be below the floor after a seek.
      */
-    long needed() {
+    public long needed() {
         return Math.min(progress.floor(), dead.firstOffset());
     }
 
-    long next() {
+    public long next() {
         return progress.next();
     }
 
-    StatusMap runs() {
+    public StatusMap runs() {
         return progress.runs();
     }
 
     /** The ranges in [from, to) that the group has yet to deliver for the first time. They are not in {@link #runs}. */
-    List<StatusRange> untouched(long from, long to) {
+    public List<StatusRange> untouched(long from, long to) {
         return progress.untouched(from, to);
     }
 
@@ -359,23 +359,23 @@ final class QueueState {
         return frozen;
     }
 
-    DeadLetters dead() {
+    public DeadLetters dead() {
         return dead;
     }
 
-    RunPhase phase(long offset) {
+    public RunPhase phase(long offset) {
         return progress.phase(offset);
     }
 
     /** Whether a record could be leased now. */
-    boolean hasReady(long clockMs, long endOfLog) {
+    public boolean hasReady(long clockMs, long endOfLog) {
         return progress.hasReady(clockMs, endOfLog);
     }
 
     // ---- rows
 
     /** The state without {@link #runs}, which have their own rows. */
-    QueueRow row() {
+    public QueueRow row() {
         QueueRow.Builder row = QueueRow.newBuilder().setGroupId(groupId);
         progress.addTo(row);
         leases.addTo(row);

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.LeasedRange;

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.internal.v1.EndedLease;
 import io.holdfast.internal.v1.OffsetRange;
@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The data is in a ring buffer of arrays that grow on demand, because a node has one instance for each group in each partition.
  */
-final class EndedLeases {
+public final class EndedLeases {
     /** Most ranges of offsets that are kept; most leases end in few ranges. */
-    static final int ENDED_MAX = 512;
+    public static final int ENDED_MAX = 512;
 
     private static final int FIRST_CAPACITY = 8;
     /** How many of the latest ranges are searched for one that the new range continues. */

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.RunPhase;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param leasedMs queue clock: start of the live lease; {@link #NO_TIME} if there is none or the time is unknown
  * @param frozenBy the open transaction that has accepted the record; null if there is none
  */
-record Status(
+public record Status(
         RunPhase phase,
         long leaseId,
         String member,
@@ -29,23 +29,23 @@ record Status(
         boolean alone,
         long leasedMs,
         @Nullable Transaction frozenBy) {
-    static final long NO_TIME = -1;
+    public static final long NO_TIME = -1;
 
     /**
      * @param firstMs append-time clock, like {@code lastMs}
      * @param lastIndex Raft index of the entry with the last failure; 0 if it is from an old checkpoint
      */
-    record Failure(long firstMs, long lastMs, long lastIndex, String reason) {}
+    public record Failure(long firstMs, long lastMs, long lastIndex, String reason) {}
 
     /** Identifies a transaction. */
-    record Transaction(long producerId, long number) {
-        static Transaction of(TransactionStamp stamp) {
+    public record Transaction(long producerId, long number) {
+        public static Transaction of(TransactionStamp stamp) {
             return new Transaction(stamp.getProducerId(), stamp.getNumber());
         }
     }
 
-    static final Status UNTOUCHED = new Status(RunPhase.RUN_PHASE_READY, 0, "", 0, 0, 0, null, false, NO_TIME, null);
-    static final Status DONE = new Status(RunPhase.RUN_PHASE_DONE, 0, "", 0, 0, 0, null, false, NO_TIME, null);
+    public static final Status UNTOUCHED = new Status(RunPhase.RUN_PHASE_READY, 0, "", 0, 0, 0, null, false, NO_TIME, null);
+    public static final Status DONE = new Status(RunPhase.RUN_PHASE_DONE, 0, "", 0, 0, 0, null, false, NO_TIME, null);
     static final Status DEAD = new Status(RunPhase.RUN_PHASE_DEAD, 0, "", 0, 0, 0, null, false, NO_TIME, null);
 
     Status leased(long lease, String to, long nowMs, long untilMs) {
@@ -78,7 +78,7 @@ record Status(
     }
 
     /** Ready again, without a new failure. */
-    Status released() {
+    public Status released() {
         return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, failed, failure, false, NO_TIME, null);
     }
 

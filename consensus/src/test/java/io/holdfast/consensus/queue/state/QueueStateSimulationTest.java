@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -80,7 +80,7 @@ class QueueStateSimulationTest {
         }
 
         void store() {
-            rows = table.states().stream().map(FakePartition::rowOf).toList();
+            rows = table.states().stream().map(QueueRows::rowOf).toList();
             rowsClock = table.clockMs();
             since.clear();
         }
@@ -340,7 +340,7 @@ class QueueStateSimulationTest {
             long ready = 0;
             for (long o = 0; o < end + 2; o++) {
                 QueueModel.Rec rec = model.at(o);
-                io.holdfast.consensus.queue.StatusRange run = state.runs().at(o);
+                StatusRange run = state.runs().at(o);
                 String phase = state.phase(o).name().substring("RUN_PHASE_".length());
                 if (!phase.equals(rec.phase)) {
                     fail(when.get() + ": offset " + o + " is " + phase + " instead of " + rec.phase);
@@ -381,7 +381,7 @@ class QueueStateSimulationTest {
         private static void runsAreWhole(QueueState state, Supplier<String> when) {
             long at = state.floor();
             Status before = null;
-            for (io.holdfast.consensus.queue.StatusRange run : state.runs().all()) {
+            for (StatusRange run : state.runs().all()) {
                 assertThat(run.from()).as(when).isEqualTo(at);
                 assertThat(run.status()).as(when).isNotEqualTo(before);
                 at = run.to();

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;

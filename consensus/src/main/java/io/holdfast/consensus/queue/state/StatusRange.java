@@ -1,16 +1,16 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueRun;
 
 /** The offsets [from, to), which all have the same status. */
-record StatusRange(long from, long to, Status status) {
-    long length() {
+public record StatusRange(long from, long to, Status status) {
+    public long length() {
         return to - from;
     }
 
     /** The range as checkpoints store it. */
-    QueueRun row() {
+    public QueueRun row() {
         QueueRun.Builder row = QueueRun.newBuilder()
                 .setRange(OffsetRange.newBuilder().setFrom(from).setTo(to))
                 .setPhase(status.phase())

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.DeadRecord;

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.RunPhase;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The status of each offset from the floor up to the first offset that was never delivered, stored as ranges of equal statuses. Indexes
  * find ready, overdue and waiting ranges without a search. Not thread-safe.
  */
-final class StatusMap {
+public final class StatusMap {
     /** A range whose lease ends, or whose retry is due, at this time. */
     private record Due(long ms, long from) {}
 
@@ -44,11 +44,11 @@ final class StatusMap {
     /** Members that hold only one record and have received no other since; by member. */
     private final Map<String, StatusRange> alone = new HashMap<>();
 
-    Collection<StatusRange> all() {
+    public Collection<StatusRange> all() {
         return Collections.unmodifiableCollection(runs.values());
     }
 
-    int size() {
+    public int size() {
         return runs.size();
     }
 
@@ -58,14 +58,13 @@ final class StatusMap {
     }
 
     /** The range that contains this offset; null if there is none. */
-    @Nullable
-    StatusRange at(long offset) {
+    public @Nullable StatusRange at(long offset) {
         Map.Entry<Long, StatusRange> entry = runs.floorEntry(offset);
         return entry != null && entry.getValue().to() > offset ? entry.getValue() : null;
     }
 
     /** The ranges that overlap [from, to), cut to these bounds. */
-    List<StatusRange> within(long from, long to) {
+    public List<StatusRange> within(long from, long to) {
         List<StatusRange> found = new ArrayList<>();
         Map.Entry<Long, StatusRange> entry = runs.floorEntry(from);
         if (entry == null || entry.getValue().to() <= from) {
@@ -179,22 +178,22 @@ final class StatusMap {
 
     // ---- questions
 
-    long records(RunPhase phase) {
+    public long records(RunPhase phase) {
         return records.getOrDefault(phase, 0L);
     }
 
     /** Number of leased records per member. */
-    Map<String, Long> leasedBy() {
+    public Map<String, Long> leasedBy() {
         return Collections.unmodifiableMap(leasedBy);
     }
 
     /** Members that hold only one record and have received no other since, with that record. */
-    Map<String, StatusRange> alone() {
+    public Map<String, StatusRange> alone() {
         return Collections.unmodifiableMap(alone);
     }
 
     /** Leased ranges, in the order in which the leases end. */
-    List<StatusRange> leased() {
+    public List<StatusRange> leased() {
         return due(leases, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 
@@ -204,17 +203,17 @@ final class StatusMap {
     }
 
     /** Ready ranges, by offset. */
-    Collection<StatusRange> ready() {
+    public Collection<StatusRange> ready() {
         return ready.values();
     }
 
     /** Waiting ranges whose retry is due, earliest first, at most {@code max}. */
-    List<StatusRange> waited(long clockMs, int max) {
+    public List<StatusRange> waited(long clockMs, int max) {
         return due(waits, clockMs, max);
     }
 
     /** Ranges whose lease is overdue, at most {@code max}. */
-    List<StatusRange> overdue(long clockMs, int max) {
+    public List<StatusRange> overdue(long clockMs, int max) {
         return due(leases, clockMs, max);
     }
 

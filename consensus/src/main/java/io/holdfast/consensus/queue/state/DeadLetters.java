@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * in that topic. All replicas compute the same sequence, and the topic refuses duplicates, so each record is moved exactly once. Replicated
  * state, stored with checkpoints. Not thread-safe.
  */
-final class DeadLetters {
+public final class DeadLetters {
     private final NavigableMap<Long, DeadRecord> pending = new TreeMap<>();
     private final RangeSet<Long> redriven = TreeRangeSet.create();
     private long firstNumber;
@@ -34,7 +34,7 @@ final class DeadLetters {
     }
 
     /** First number for a group that begins in a partition. It is random, so that no two groups share numbers. */
-    static long randomFirstNumber() {
+    public static long randomFirstNumber() {
         return ThreadLocalRandom.current().nextLong(1, 1L << 62);
     }
 
@@ -48,7 +48,7 @@ final class DeadLetters {
         }
     }
 
-    DeadNumbers numbers() {
+    public DeadNumbers numbers() {
         return DeadNumbers.newBuilder()
                 .setFirst(firstNumber)
                 .setNext(nextNumber)
@@ -105,7 +105,7 @@ final class DeadLetters {
     }
 
     /** The oldest dead records that have not been moved, at most {@code max}. */
-    List<DeadRecord> oldest(int max) {
+    public List<DeadRecord> oldest(int max) {
         List<DeadRecord> oldest = new ArrayList<>();
         for (DeadRecord record : pending.values()) {
             if (oldest.size() == max) {
@@ -121,12 +121,12 @@ final class DeadLetters {
         return pending.values().stream().mapToLong(DeadRecord::getOffset).min().orElse(Long.MAX_VALUE);
     }
 
-    int pendingCount() {
+    public int pendingCount() {
         return pending.size();
     }
 
     /** Number of dead records, without those that were redriven. */
-    long count() {
+    public long count() {
         return nextNumber
                 - firstNumber
                 - redriven.asRanges().stream()
@@ -134,11 +134,11 @@ final class DeadLetters {
                         .sum();
     }
 
-    long topicId() {
+    public long topicId() {
         return topicId;
     }
 
-    long base() {
+    public long base() {
         return base;
     }
 

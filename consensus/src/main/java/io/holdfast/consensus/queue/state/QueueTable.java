@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
@@ -50,7 +50,7 @@ public final class QueueTable implements ReplicatedTable {
     }
 
     /** Returns one result per operation. */
-    List<QueueResult> apply(QueueCommand command, AppliedEntry entry) {
+    public List<QueueResult> apply(QueueCommand command, AppliedEntry entry) {
         clockMs = Math.max(clockMs, command.getClockMs());
         return command.getOperationsList().stream()
                 .map(operation -> apply(operation, entry))
@@ -180,12 +180,11 @@ public final class QueueTable implements ReplicatedTable {
         return clockMs;
     }
 
-    @Nullable
-    QueueState state(long groupId) {
+    public @Nullable QueueState state(long groupId) {
         return states.get(groupId);
     }
 
-    Collection<QueueState> states() {
+    public Collection<QueueState> states() {
         return Collections.unmodifiableCollection(states.values());
     }
 
@@ -215,15 +214,14 @@ public final class QueueTable implements ReplicatedTable {
                 groups.stream().map(QueueRow.Builder::build).toList());
     }
 
-    static QueueTable of(long clockMs, List<QueueRow> rows) {
+    public static QueueTable of(long clockMs, List<QueueRow> rows) {
         QueueTable table = new QueueTable();
         table.clockMs = clockMs;
         rows.forEach(row -> table.states.put(row.getGroupId(), QueueState.of(row)));
         return table;
     }
 
-    @Nullable
-    QueueRow row(long groupId) {
+    public @Nullable QueueRow row(long groupId) {
         QueueState state = states.get(groupId);
         return state == null ? null : state.row();
     }

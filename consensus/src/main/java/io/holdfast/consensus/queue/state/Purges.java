@@ -1,4 +1,4 @@
-package io.holdfast.consensus.queue;
+package io.holdfast.consensus.queue.state;
 
 import io.holdfast.internal.v1.FinishedPurge;
 import io.holdfast.internal.v1.QueuePurge;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * the same answer and does not affect later records. Replicated state, stored with checkpoints. Its size is limited: the oldest purges are
  * removed first. Not thread-safe.
  */
-final class Purges {
-    static final int REMEMBERED_MAX = 16;
+public final class Purges {
+    public static final int REMEMBERED_MAX = 16;
 
     /** Number of records that each purge settled, by purge id, oldest first. */
     private final Map<Long, Long> records = new LinkedHashMap<>();
 
     /** Whether a purge settles records with this status. The caller checks the offset. */
-    static boolean includes(QueuePurge purge, Status status) {
+    public static boolean includes(QueuePurge purge, Status status) {
         RunPhase phase = status.phase();
         if (phase == RunPhase.RUN_PHASE_DONE || phase == RunPhase.RUN_PHASE_DEAD) {
             return false;
