@@ -281,6 +281,7 @@ class ArchitectureTest {
                 "monitor",
                 "compaction",
                 "scrub",
+                "retention",
                 "queue",
                 "consumer",
                 "schedule",

@@ -122,7 +122,10 @@ class TransactionGroupsIT {
             transaction.commit();
         }
         assertThat(value(next(leases).record())).isEqualTo("second");
-        await("the offset", PATIENCE, () -> Long.valueOf(2).equals(position("restart").committed()));
+        await(
+                "the offset",
+                PATIENCE,
+                () -> Long.valueOf(2).equals(position("restart").committed()));
     }
 
     @Test
@@ -138,7 +141,9 @@ class TransactionGroupsIT {
             client.transactions().abort("expired");
 
             Leased again = next(leases);
-            assertThat(again).returns(first.deliveryCount() + 1, Leased::deliveryCount).returns(first.failureCount(), Leased::failureCount);
+            assertThat(again)
+                    .returns(first.deliveryCount() + 1, Leased::deliveryCount)
+                    .returns(first.failureCount(), Leased::failureCount);
             assertThatThrownBy(() -> transaction.accept(leases, List.of(again.lease())))
                     .isInstanceOfSatisfying(
                             HoldfastException.class,
@@ -154,29 +159,45 @@ class TransactionGroupsIT {
         TransactionServiceBlockingStub transactions = TransactionServiceGrpc.newBlockingStub(follower);
         producer("stream").close(); // the client waits until the coordinator has a leader
         TransactionRef transaction = transactions
-                .openTransactionalId(OpenTransactionalIdRequest.newBuilder().setId("stream").build())
+                .openTransactionalId(
+                        OpenTransactionalIdRequest.newBuilder().setId("stream").build())
                 .getTransaction();
         BlockingClientCall<ReceiveRequest, ReceiveResponse> stream = QueueServiceGrpc.newBlockingV2Stub(follower)
                 .withDeadlineAfter(PATIENCE)
                 .receive();
         stream.write(ReceiveRequest.newBuilder()
-                .setOpen(PollRequest.newBuilder().setTopic("stream").setGroup("stream").setMember("m"))
+                .setOpen(PollRequest.newBuilder()
+                        .setTopic("stream")
+                        .setGroup("stream")
+                        .setMember("m"))
                 .build());
-        stream.write(ReceiveRequest.newBuilder().setCredit(Credit.newBuilder().setRecords(1)).build());
-        Delivery delivery = answer(stream, one -> one.getPoll().getDeliveriesCount() > 0).getPoll().getDeliveries(0);
+        stream.write(ReceiveRequest.newBuilder()
+                .setCredit(Credit.newBuilder().setRecords(1))
+                .build());
+        Delivery delivery = answer(stream, one -> one.getPoll().getDeliveriesCount() > 0)
+                .getPoll()
+                .getDeliveries(0);
 
-        assertThat(settle(stream, transaction, delivery, Outcome.OUTCOME_REJECT).getError().getMessage())
+        assertThat(settle(stream, transaction, delivery, Outcome.OUTCOME_REJECT)
+                        .getError()
+                        .getMessage())
                 .contains("it can only accept records");
-        assertThat(settle(stream, transaction, delivery, Outcome.OUTCOME_ACCEPT)).isEqualTo(SettleResult.getDefaultInstance());
+        assertThat(settle(stream, transaction, delivery, Outcome.OUTCOME_ACCEPT))
+                .isEqualTo(SettleResult.getDefaultInstance());
         stream.cancel("the member stops", null);
 
         assertHeld("stream", 0, TransactionHold.SETTLING);
-        transactions.commitTransaction(CommitTransactionRequest.newBuilder().setTransaction(transaction).build());
+        transactions.commitTransaction(CommitTransactionRequest.newBuilder()
+                .setTransaction(transaction)
+                .build());
         await("the settlement", PATIENCE, () -> explain("stream", 0).phase() == RecordPhase.SETTLED);
     }
 
     private static SettleResult settle(
-            BlockingClientCall<ReceiveRequest, ReceiveResponse> stream, TransactionRef transaction, Delivery delivery, Outcome outcome)
+            BlockingClientCall<ReceiveRequest, ReceiveResponse> stream,
+            TransactionRef transaction,
+            Delivery delivery,
+            Outcome outcome)
             throws InterruptedException, StatusException {
         stream.write(ReceiveRequest.newBuilder()
                 .setSettle(SettleRequest.newBuilder()
@@ -235,7 +256,15 @@ class TransactionGroupsIT {
             aborted.send(record("lag", "aborted")).join();
             aborted.abort();
 
-            await("the floor", PATIENCE, () -> client.queueGroups().describe("lag", "lag").partitions().get(0).floor() == 2);
+            await(
+                    "the floor",
+                    PATIENCE,
+                    () -> client.queueGroups()
+                                    .describe("lag", "lag")
+                                    .partitions()
+                                    .get(0)
+                                    .floor()
+                            == 2);
             await("no lag", PATIENCE, () -> {
                 ConsumerGroupDescription.Partition position = position("lag");
                 return position.error() == null && position.lag() == 0;
@@ -245,17 +274,20 @@ class TransactionGroupsIT {
 
     private static QueueLeases queue(String name, QueueOrder order) {
         client.topics().create(name, 1, 3);
-        client.queueGroups().create(name, name, QueueGroupConfig.builder().order(order).build());
+        client.queueGroups()
+                .create(name, name, QueueGroupConfig.builder().order(order).build());
         return client.queueLeases(name, name, "member");
     }
 
     private static Producer producer(String id) {
-        return client.newTransactionalProducer(new TransactionSettings(id, LONG), ProducerSettings.builder().build());
+        return client.newTransactionalProducer(
+                new TransactionSettings(id, LONG), ProducerSettings.builder().build());
     }
 
     private static GroupConsumer consumer(String name) {
-        return client.newGroupConsumer(
-                GroupConsumerSettings.builder(name, name).commitEvery(Duration.ZERO).build());
+        return client.newGroupConsumer(GroupConsumerSettings.builder(name, name)
+                .commitEvery(Duration.ZERO)
+                .build());
     }
 
     private static ProducerRecord record(String topic, String value) {

@@ -15,14 +15,15 @@ import io.holdfast.node.gateway.RunningGateways;
 import io.holdfast.node.gateway.kafka.KafkaGateway;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.monitor.GroupFigures;
 import io.holdfast.node.monitor.MonitorServices;
-import io.holdfast.node.queue.GroupFigures;
 import io.holdfast.node.queue.QueueServices;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.node.retention.Retention;
 import io.holdfast.node.schedule.ScheduleServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
@@ -68,7 +69,8 @@ final class NodeServices {
         AdminServices.add(node, log.appends(), groups.metadata, base.channels, base.disk);
         UserOperations.add(node);
         ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
-        steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, consumers));
+        steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates));
+        steps.started("retention", new Retention(state, consumers, node.executor(), node.timer()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
         ConsumerGroupServices consumerGroups =

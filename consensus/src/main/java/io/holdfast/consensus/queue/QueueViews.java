@@ -102,7 +102,9 @@ public final class QueueViews {
     public HeldKeys heldKeys(long groupId, long endOffset, long firstHash) {
         QueuePolicy policy = dispatcher.policy(groupId);
         // The keys of records from the stable offset on cannot be read yet.
-        if (policy == null || policy.held().all() || partition.stableOffset() < Math.min(endOffset, partition.highWatermark())) {
+        if (policy == null
+                || policy.held().all()
+                || partition.stableOffset() < Math.min(endOffset, partition.highWatermark())) {
             return HeldKeys.ALL;
         }
         UnsettledKeys unsettled = new UnsettledKeys(policy, endOffset);

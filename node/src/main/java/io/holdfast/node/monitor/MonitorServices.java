@@ -2,7 +2,6 @@ package io.holdfast.node.monitor;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
-import io.holdfast.node.queue.GroupFigures;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;

@@ -1,4 +1,4 @@
-/** The recent past of the nodes, for operators without a monitoring system. */
+/** The backlogs of groups, and the recent past of the nodes for operators without a monitoring system. */
 @NullMarked
 package io.holdfast.node.monitor;
 

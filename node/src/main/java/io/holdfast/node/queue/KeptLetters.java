@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
  * Counts the dead letters of a group that are still in its dead-letter topic. Some may have been purged, or the topic deleted. The leader
  * of that topic gives the answer. Any thread.
  */
-final class KeptLetters {
+public final class KeptLetters {
     /** Returned if the number could not be determined. */
-    static final long UNKNOWN = Long.MAX_VALUE;
+    public static final long UNKNOWN = Long.MAX_VALUE;
 
     private static final long PATIENCE_MS = 2_000;
     private static final Start LATEST = Start.newBuilder().setLatest(true).build();
@@ -29,7 +29,7 @@ final class KeptLetters {
     private final ClusterState state;
     private final GroupLag lag;
 
-    KeptLetters(ClusterState state, Forwarder forwarder) {
+    public KeptLetters(ClusterState state, Forwarder forwarder) {
         this.state = state;
         this.lag = new GroupLag(state, forwarder);
     }
@@ -39,7 +39,7 @@ final class KeptLetters {
      *
      * @param fresh whether the answer must include all earlier moves and purges
      */
-    CompletableFuture<Long> count(RequestContext context, String topic, String group, boolean fresh) {
+    public CompletableFuture<Long> count(RequestContext context, String topic, String group, boolean fresh) {
         TopicRow letters = state.image().topic(GroupConfigs.deadLetterTopic(topic, group));
         if (letters == null) {
             return CompletableFuture.completedFuture(0L);

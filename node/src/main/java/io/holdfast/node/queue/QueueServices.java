@@ -1,7 +1,6 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Timer;
-import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.queue.letters.DeadLetterOperations;
@@ -9,18 +8,12 @@ import io.holdfast.node.queue.letters.LetterTopics;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.transaction.TransactionGate;
 
-/** Adds the services of queue groups. Ends expired leases, moves dead letters, and applies retention. */
+/** Adds the services of queue groups. Ends expired leases and moves dead letters. */
 public final class QueueServices implements AutoCloseable {
     private final QueueOperations members;
     private final QueueTicker ticker;
-    private final Retention retention;
 
-    public QueueServices(
-            NodeContext node,
-            LogServices log,
-            TransactionGate transactions,
-            ParentGates gates,
-            ConsumerGroupProgress consumers) {
+    public QueueServices(NodeContext node, LogServices log, TransactionGate transactions, ParentGates gates) {
         ClusterState state = node.state();
         QueueMetrics metrics = new QueueMetrics(node.metrics().registry());
         QueueGroupDirectory groups = new QueueGroupDirectory(node, log::ends);
@@ -39,13 +32,11 @@ public final class QueueServices implements AutoCloseable {
         node.api().add(new DeadLetterOperations(node.headers(), groups::get, letters, redrive).service());
         DeadLetterMover mover = new DeadLetterMover(state, node.metadata(), log.appends(), node.forwarder(), metrics);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
-        retention = new Retention(state, consumers, node.executor(), node.timer());
     }
 
     @Override
     public void close() {
         members.stop();
-        retention.close();
         ticker.close();
     }
 }

@@ -44,7 +44,8 @@ public record Status(
         }
     }
 
-    public static final Status UNTOUCHED = new Status(RunPhase.RUN_PHASE_READY, 0, "", 0, 0, 0, null, false, NO_TIME, null);
+    public static final Status UNTOUCHED =
+            new Status(RunPhase.RUN_PHASE_READY, 0, "", 0, 0, 0, null, false, NO_TIME, null);
     public static final Status DONE = new Status(RunPhase.RUN_PHASE_DONE, 0, "", 0, 0, 0, null, false, NO_TIME, null);
     static final Status DEAD = new Status(RunPhase.RUN_PHASE_DEAD, 0, "", 0, 0, 0, null, false, NO_TIME, null);
 

@@ -1,4 +1,4 @@
-package io.holdfast.node.queue;
+package io.holdfast.node.retention;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * settled; a consumer group, those before its committed offset. While a shard of the consumer groups does not answer, records that depend
  * on it are kept.
  */
-final class Retention implements AutoCloseable {
+public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
     private static final long ROUND_MS = 1000;
     /** Hibernated partitions are checked only in one of this many rounds. */
@@ -47,7 +47,8 @@ final class Retention implements AutoCloseable {
     private final AtomicBoolean asking = new AtomicBoolean();
     private int round;
 
-    Retention(ClusterState state, ConsumerGroupProgress streams, Executor executor, ScheduledExecutorService timer) {
+    public Retention(
+            ClusterState state, ConsumerGroupProgress streams, Executor executor, ScheduledExecutorService timer) {
         this.state = state;
         this.streams = streams;
         this.executor = executor;

@@ -1,4 +1,4 @@
-package io.holdfast.node.queue;
+package io.holdfast.node.monitor;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.queue.KeptLetters;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.v1.GroupBacklog;
