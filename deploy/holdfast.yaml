@@ -109,8 +109,8 @@ storage:
   # Memory for the keys that are new in a partition, 24 bytes each, while it is compacted. It is allocated when the first
   # topic is compacted. If there are more keys, compaction needs several passes.
   compaction-memory: 32MiB
-  # How long records that compaction has removed stay on disk, for replicas that are behind. A replica that is further behind
-  # copies the whole partition.
+  # How long records that compaction or an abort has removed stay on disk, for replicas that are behind. A replica that is
+  # further behind copies the whole partition.
   compaction-lag: 60s
   # Bytes per second that compaction reads. The limit leaves disk and processor time for other work. Compaction reads data
   # twice: to find the records to remove, and to rewrite the others.

@@ -82,7 +82,8 @@ class TransactionReadersIT {
         String topic = create("held", TopicConfig.builder());
         plain.send(record(topic, "k", "before")).join();
         try (Producer producer = transactional(topic);
-                Reader follower = client.newReader(from(topic, Position.offset(1)).build())) {
+                Reader follower =
+                        client.newReader(from(topic, Position.offset(1)).build())) {
             Transaction transaction = begin(producer, record(topic, "k", "inside"));
             plain.send(record(topic, "k", "after")).join();
             ByteString token = log(cluster.leaderOf(client, topic, 0))
@@ -92,22 +93,31 @@ class TransactionReadersIT {
                             .build())
                     .getHeader()
                     .getSessionToken();
-            ReadConsistency session = ReadConsistency.newBuilder().setSessionToken(token).build();
+            ReadConsistency session =
+                    ReadConsistency.newBuilder().setSessionToken(token).build();
 
             for (int node = 1; node <= NODES; node++) {
-                ReadResponse committed = log(node).read(read(topic, 0).setConsistency(session).build());
+                cluster.awaitCaughtUp(client, node, topic, List.of(4L), PATIENCE);
+                ReadResponse committed =
+                        log(node).read(read(topic, 0).setConsistency(session).build());
                 assertThat(values(committed)).containsExactly("before");
-                assertThat(List.of(committed.getNextOffset(), committed.getHighWatermark())).containsOnly(1L);
-                assertThat(log(node).read(read(topic, 3).build()).getNextOffset()).isEqualTo(3);
-                assertThat(values(log(node).read(read(topic, 1).setUncommitted(true).build())))
+                assertThat(List.of(committed.getNextOffset(), committed.getHighWatermark()))
+                        .containsOnly(1L);
+                assertThat(log(node).read(read(topic, 3).build()).getNextOffset())
+                        .isEqualTo(3);
+                assertThat(values(log(node)
+                                .read(read(topic, 1).setUncommitted(true).build())))
                         .containsExactly("inside", "after", "last");
                 ReplicaStatus status = status(node, topic);
-                assertThat(List.of(status.getStableOffset(), status.getHighWatermark())).containsExactly(1L, 4L);
+                assertThat(List.of(status.getStableOffset(), status.getHighWatermark()))
+                        .containsExactly(1L, 4L);
                 assertThat(status.getOldestTransaction()).isEqualTo(topic);
                 assertThat(cluster.metric(node, "holdfast_stable_offset_lag")).isEqualTo(3);
             }
             assertThat(client.topics().offsets(topic, Position.latest())).containsExactly(1L);
-            assertThat(client.topics().offsets(topic, Position.time(Instant.now().plusSeconds(60)))).containsExactly(1L);
+            assertThat(client.topics()
+                            .offsets(topic, Position.time(Instant.now().plusSeconds(60))))
+                    .containsExactly(1L);
             assertThat(all(topic)).containsExactly("0=before");
             assertThat(follower.poll(Duration.ZERO)).isNull();
 
@@ -115,7 +125,9 @@ class TransactionReadersIT {
 
             assertThat(next(follower, 3)).containsExactly("1=inside", "2=after", "3=last");
             for (int node = 1; node <= NODES; node++) {
-                assertThat(values(log(node).read(read(topic, 0).setConsistency(session).build()))).hasSize(4);
+                assertThat(values(log(node)
+                                .read(read(topic, 0).setConsistency(session).build())))
+                        .hasSize(4);
                 assertThat(status(node, topic).hasStableOffset()).isFalse();
             }
         }
@@ -125,27 +137,35 @@ class TransactionReadersIT {
     void shouldMoveReadersPastAnAbortedEnd() throws Exception {
         String topic = create("aborted", TopicConfig.builder());
         plain.send(record(topic, "k", "before")).join();
-        HttpRequest follow = HttpRequest.newBuilder(URI.create(cluster.httpUrl(1) + "/v1/topics/aborted/records?from=earliest"))
+        HttpRequest follow = HttpRequest.newBuilder(
+                        URI.create(cluster.httpUrl(1) + "/v1/topics/aborted/records?from=earliest"))
                 .build();
         try (Producer producer = transactional(topic);
-                Stream<String> events = HttpClient.newHttpClient().send(follow, BodyHandlers.ofLines()).body()) {
+                Stream<String> events = HttpClient.newHttpClient()
+                        .send(follow, BodyHandlers.ofLines())
+                        .body()) {
             Transaction transaction = begin(producer, record(topic, "k", "gone"), record(topic, "k", "gone"));
             var waiting = LogServiceGrpc.newFutureStub(cluster.channel(2))
-                    .read(read(topic, 1).setWait(Durations.fromSeconds(PATIENCE.toSeconds())).build());
+                    .read(read(topic, 1)
+                            .setWait(Durations.fromSeconds(PATIENCE.toSeconds()))
+                            .build());
 
             transaction.abort();
 
             assertThat(waiting.get().getRecordsList()).isEmpty();
             await("the end of the transaction", PATIENCE, () -> latest(topic) == 3);
             for (int node = 1; node <= NODES; node++) {
-                ReadResponse gap = log(node).read(read(topic, 1).setUncommitted(true).build());
+                ReadResponse gap =
+                        log(node).read(read(topic, 1).setUncommitted(true).build());
                 assertThat(gap.getRecordsList()).isEmpty();
                 assertThat(gap.getNextOffset()).isEqualTo(3);
             }
             assertThat(all(topic)).containsExactly("0=before");
             plain.send(record(topic, "k", "after")).join();
             assertThat(events.filter(line -> line.contains("\"record\"")).limit(2))
-                    .satisfiesExactly(first -> assertThat(first).contains("before"), second -> assertThat(second).contains("after"));
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("before"),
+                            second -> assertThat(second).contains("after"));
         }
     }
 
@@ -192,6 +212,7 @@ class TransactionReadersIT {
         }
 
         assertThat(all(topic)).containsExactly("1=new", "3=null");
+        client.topics().delete(topic); // a second backup would refuse it, because its tombstones go so soon
     }
 
     @Test
@@ -221,12 +242,19 @@ class TransactionReadersIT {
         try (Producer producer = transactional(topic)) {
             Transaction transaction = begin(producer, record(topic, key, "first"));
             client.topics().update(topic, TopicConfig.builder().partitions(2).build());
-            assertThat(plain.send(record(topic, key, "second")).join().partition()).isEqualTo(1);
-            await("the routes", PATIENCE, () -> client.topics().partitions(topic).get(1).keys().split() != null);
+            await(
+                    "the routes",
+                    PATIENCE,
+                    () -> client.topics().partitions(topic).stream()
+                            .anyMatch(one -> one.keys().split() != null));
+            assertThat(plain.send(record(topic, key, "second")).join().partition())
+                    .isEqualTo(1);
 
             assertThat(all(topic)).isEmpty();
-            try (Reader earliest = client.newReader(from(topic, Position.earliest()).build());
-                    Reader latest = client.newReader(from(topic, Position.latest()).build())) {
+            try (Reader earliest =
+                            client.newReader(from(topic, Position.earliest()).build());
+                    Reader latest =
+                            client.newReader(from(topic, Position.latest()).build())) {
                 transaction.commit();
                 assertThat(next(earliest, 2)).containsExactly("0=first", "0=second");
                 // It gets the first record only if its stream has opened before the commit.
@@ -243,7 +271,9 @@ class TransactionReadersIT {
     }
 
     private static Producer transactional(String id) {
-        return client.newTransactionalProducer(new TransactionSettings(id, Duration.ofMinutes(10)), ProducerSettings.builder().build());
+        return client.newTransactionalProducer(
+                new TransactionSettings(id, Duration.ofMinutes(10)),
+                ProducerSettings.builder().build());
     }
 
     /** Returns when the records are stored. */
@@ -272,12 +302,17 @@ class TransactionReadersIT {
     }
 
     private static List<String> values(ReadResponse response) {
-        return response.getRecordsList().stream().map(one -> one.getRecord().getValue().toStringUtf8()).toList();
+        return response.getRecordsList().stream()
+                .map(one -> one.getRecord().getValue().toStringUtf8())
+                .toList();
     }
 
     private static ReplicaStatus status(int node, String topic) {
         return ClusterServiceGrpc.newBlockingStub(cluster.channel(node))
-                .describeCluster(DescribeClusterRequest.newBuilder().setReplicas(true).addTopics(topic).build())
+                .describeCluster(DescribeClusterRequest.newBuilder()
+                        .setReplicas(true)
+                        .addTopics(topic)
+                        .build())
                 .getReplicas(0);
     }
 
@@ -290,12 +325,13 @@ class TransactionReadersIT {
     }
 
     private static ReaderSettings.Builder from(String topic, Position start) {
-        return ReaderSettings.builder(topic).from(start);
+        return ReaderSettings.builder(topic).from(start).follow(true);
     }
 
     private static List<String> all(String topic) {
         List<String> all = new ArrayList<>();
-        try (Reader reader = client.newReader(from(topic, Position.earliest()).follow(false).build())) {
+        try (Reader reader =
+                client.newReader(from(topic, Position.earliest()).follow(false).build())) {
             reader.forEach(record -> all.add(text(record)));
         }
         return all;
@@ -311,7 +347,9 @@ class TransactionReadersIT {
     }
 
     private static void backup(String command, Path folder, String... options) {
-        Stream<String> arguments = Stream.of("backup", command, folder.resolve("backups").toString(), "--address=" + cluster.address(1));
-        assertThat(Main.execute(Stream.concat(arguments, Stream.of(options)).toArray(String[]::new))).isZero();
+        Stream<String> arguments =
+                Stream.of("backup", command, folder.resolve("backups").toString(), "--address=" + cluster.address(1));
+        assertThat(Main.execute(Stream.concat(arguments, Stream.of(options)).toArray(String[]::new)))
+                .isZero();
     }
 }
