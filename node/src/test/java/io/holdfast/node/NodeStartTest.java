@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.internal.v1.HelloRequest;
+import io.holdfast.internal.v1.HelloResponse;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.ConfigSource;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,7 @@ class NodeStartTest {
 
     @BeforeEach
     void configure() throws IOException {
-        List<Integer> ports = FreePorts.find(3);
+        List<Integer> ports = FreePorts.find(4);
         config = ConfigSource.loadForDevelopment(
                 System.getenv(),
                 List.of(
@@ -41,6 +43,8 @@ class NodeStartTest {
                         "listen.raft-port=" + ports.get(1),
                         "listen.node-port=" + ports.get(2),
                         "listen.http-port=0",
+                        "listen.kafka-port=" + ports.get(3),
+                        "advertise.kafka=log.invalid:19092",
                         "advertise.api=log.invalid:17400",
                         "cluster.initial-nodes=1@127.0.0.1:" + ports.get(2),
                         "shutdown.timeout=0s"));
@@ -70,6 +74,16 @@ class NodeStartTest {
                     .getRoutes(GetRoutesRequest.getDefaultInstance());
 
             assertThat(routes.getNodes(0).getAddress()).isEqualTo("log.invalid:17400");
+        }
+    }
+
+    @Test
+    void shouldTellOtherNodesTheAddressesOfItsGateways() throws Exception {
+        try (Node node = start();
+                NodeChannels channels = new NodeChannels(null, () -> "")) {
+            HelloResponse answer = channels.node(config.nodeAddress(), 120_000).hello(HelloRequest.getDefaultInstance());
+
+            assertThat(answer.getGatewayAddressesMap()).isEqualTo(Map.of("kafka", "log.invalid:19092"));
         }
     }
 

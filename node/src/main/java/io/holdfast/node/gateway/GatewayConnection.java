@@ -58,6 +58,9 @@ public final class GatewayConnection {
         /** Takes the next request, on {@link GatewayConnection#inOrder}. Must not block. */
         void receive(ClientRequest request);
 
+        /** The client may read again. A protocol that sends records unasked continues. On the event loop. */
+        default void writable() {}
+
         /** The connection has closed, and each request that had arrived has begun. On {@link GatewayConnection#inOrder}. */
         void closed();
     }
@@ -242,6 +245,9 @@ public final class GatewayConnection {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
             send();
+            if (channel.isWritable()) {
+                protocol.writable();
+            }
         }
 
         /** Requests that have arrived still begin: a producer that wants no answers closes without waiting for them. */

@@ -33,11 +33,6 @@ public final class GatewayOperations {
         this.guard = guard;
     }
 
-    /** Checks and limits the requests that no operation of the API answers. */
-    public AccessGuard guard() {
-        return guard;
-    }
-
     /** The same registry; remembers the services for clients that are added to it. */
     public ApiRegistry remembering(ApiRegistry registry) {
         return new ApiRegistry() {

@@ -39,6 +39,7 @@ public final class ClusterState {
 
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
     private final DamagedReplicas damaged;
+    private final Map<Integer, Map<String, String>> gatewayAddresses = new ConcurrentHashMap<>();
 
     private volatile boolean isLoading;
 
@@ -245,6 +246,16 @@ public final class ClusterState {
         if (isDown ? down.add(node) : down.remove(node)) {
             changed();
         }
+    }
+
+    /** Records what a node has announced. */
+    public void setGatewayAddresses(int node, Map<String, String> byGateway) {
+        gatewayAddresses.put(node, byGateway);
+    }
+
+    /** host:port by the name of the gateway. Empty until the node has answered this one, since they are not stored. */
+    public Map<String, String> gatewayAddresses(int node) {
+        return gatewayAddresses.getOrDefault(node, Map.of());
     }
 
     /** The address at which other nodes reach a node; empty if it is unknown. */

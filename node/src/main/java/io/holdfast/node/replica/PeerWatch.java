@@ -105,6 +105,7 @@ public final class PeerWatch implements Closeable {
                 if (watched.containsKey(node)) {
                     state.setDown(node, !answers);
                     if (answers) {
+                        state.setGatewayAddresses(node, answer.getGatewayAddressesMap());
                         state.damaged()
                                 .reported(
                                         node,
@@ -140,6 +141,7 @@ public final class PeerWatch implements Closeable {
             boolean gone = !state.image().nodes().containsKey(node);
             if (gone) {
                 state.setDown(node, false);
+                state.setGatewayAddresses(node, Map.of());
                 state.damaged().reported(node, Set.of(), Set.of());
             }
             return gone;

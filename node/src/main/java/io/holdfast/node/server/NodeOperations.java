@@ -51,6 +51,7 @@ import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ public final class NodeOperations {
     private final Greetings greetings;
     private final Executor senders;
     private final RateLimiter copyRate;
+    private final Map<String, String> gatewayAddresses;
     private volatile @Nullable Formation formation;
     private volatile @Nullable MetadataReplica metadata;
     private volatile @Nullable ClusterState state;
@@ -78,13 +80,15 @@ public final class NodeOperations {
     /**
      * @param senders send checkpoints, and wait for disks and other nodes
      * @param copyBytesPerSecond limit for all transfers together
+     * @param gatewayAddresses of this node, by the name of the gateway
      */
-    public NodeOperations(NodeIdentity identity, Greetings greetings, Executor senders, long copyBytesPerSecond) {
+    public NodeOperations(NodeIdentity identity, Greetings greetings, Executor senders, long copyBytesPerSecond, Map<String, String> gatewayAddresses) {
         this.self = identity.self();
         this.identity = identity;
         this.greetings = greetings;
         this.senders = senders;
         this.copyRate = RateLimiter.create(copyBytesPerSecond);
+        this.gatewayAddresses = gatewayAddresses;
     }
 
     /** Answers questions about this node's partitions from now on. */
@@ -93,13 +97,14 @@ public final class NodeOperations {
     }
 
     public void joined(Formation cluster, MetadataReplica replica, ClusterState clusterState) {
+        clusterState.setGatewayAddresses(self.getNodeId(), gatewayAddresses);
         state = clusterState;
         metadata = replica;
         formation = cluster;
     }
 
     private CompletableFuture<HelloResponse> hello(RequestContext context, HelloRequest request) {
-        HelloResponse.Builder response = HelloResponse.newBuilder().setNode(self);
+        HelloResponse.Builder response = HelloResponse.newBuilder().setNode(self).putAllGatewayAddresses(gatewayAddresses);
         greetings.received(request);
         Formation cluster = formation;
         if (cluster == null && !identity.clusterId().isEmpty()) { // an answer would say that the node has no cluster

@@ -48,6 +48,11 @@ class GatewayConnectionTest implements GatewayConnection.Protocol {
         lines.add("closed");
     }
 
+    @Override
+    public void writable() {
+        lines.add("writable");
+    }
+
     private void send(String text) {
         channel.writeInbound(Unpooled.wrappedBuffer(text.getBytes(UTF_8)));
     }
@@ -86,6 +91,21 @@ class GatewayConnectionTest implements GatewayConnection.Protocol {
         answer(0);
 
         assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void shouldHoldResponsesUntilTheClientReadsAgain() {
+        send("request\n");
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        answer(0);
+        assertThat(responses()).isEmpty();
+        assertThat(lines).containsExactly("request");
+
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+        channel.runPendingTasks();
+
+        assertThat(responses()).containsExactly("request");
+        assertThat(lines).containsExactly("request", "writable");
     }
 
     @Test
