@@ -67,7 +67,12 @@ final class NodeFoundation {
         DataParts.checkHaveOwner(data, identity);
         greetings = new Greetings(identity);
         tls = tls(config, steps);
-        nodeOperations = new NodeOperations(identity, greetings, threads.senders, config.copyBytesPerSecond(), config.advertised().gateways());
+        nodeOperations = new NodeOperations(
+                identity,
+                greetings,
+                threads.senders,
+                config.copyBytesPerSecond(),
+                config.advertised().gateways());
         RequestMemory requestMemory = new RequestMemory(config.limits().nodeBytesInFlightMax());
         server = steps.started(
                 "api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, requestMemory));

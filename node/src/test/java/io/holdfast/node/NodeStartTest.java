@@ -81,7 +81,8 @@ class NodeStartTest {
     void shouldTellOtherNodesTheAddressesOfItsGateways() throws Exception {
         try (Node node = start();
                 NodeChannels channels = new NodeChannels(null, () -> "")) {
-            HelloResponse answer = channels.node(config.nodeAddress(), 120_000).hello(HelloRequest.getDefaultInstance());
+            HelloResponse answer =
+                    channels.node(config.nodeAddress(), 120_000).hello(HelloRequest.getDefaultInstance());
 
             assertThat(answer.getGatewayAddressesMap()).isEqualTo(Map.of("kafka", "log.invalid:19092"));
         }

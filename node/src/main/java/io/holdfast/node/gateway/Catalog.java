@@ -122,7 +122,12 @@ public final class Catalog {
     }
 
     private NodeView view(NodeRow row) {
-        return new NodeView(row.getNodeId(), row.getRack(), row.getKafkaAddress(), state.gatewayAddresses(row.getNodeId()), state.isDown(row.getNodeId()));
+        return new NodeView(
+                row.getNodeId(),
+                row.getRack(),
+                row.getKafkaAddress(),
+                state.gatewayAddresses(row.getNodeId()),
+                state.isDown(row.getNodeId()));
     }
 
     /** @throws Refusal if the caller may not read the node's metrics, which name all topics and groups */

@@ -10,4 +10,5 @@ import java.util.Map;
  * @param gatewayAddresses host and port by the name of the gateway; empty until the node has answered this one
  * @param isDown whether it does not answer this node
  */
-public record NodeView(int id, String rack, String kafkaAddress, Map<String, String> gatewayAddresses, boolean isDown) {}
+public record NodeView(
+        int id, String rack, String kafkaAddress, Map<String, String> gatewayAddresses, boolean isDown) {}

@@ -82,7 +82,12 @@ public final class NodeOperations {
      * @param copyBytesPerSecond limit for all transfers together
      * @param gatewayAddresses of this node, by the name of the gateway
      */
-    public NodeOperations(NodeIdentity identity, Greetings greetings, Executor senders, long copyBytesPerSecond, Map<String, String> gatewayAddresses) {
+    public NodeOperations(
+            NodeIdentity identity,
+            Greetings greetings,
+            Executor senders,
+            long copyBytesPerSecond,
+            Map<String, String> gatewayAddresses) {
         this.self = identity.self();
         this.identity = identity;
         this.greetings = greetings;
@@ -104,7 +109,8 @@ public final class NodeOperations {
     }
 
     private CompletableFuture<HelloResponse> hello(RequestContext context, HelloRequest request) {
-        HelloResponse.Builder response = HelloResponse.newBuilder().setNode(self).putAllGatewayAddresses(gatewayAddresses);
+        HelloResponse.Builder response =
+                HelloResponse.newBuilder().setNode(self).putAllGatewayAddresses(gatewayAddresses);
         greetings.received(request);
         Formation cluster = formation;
         if (cluster == null && !identity.clusterId().isEmpty()) { // an answer would say that the node has no cluster
