@@ -5,10 +5,12 @@ package io.holdfast.client;
  *
  * @param term term of its Raft group
  * @param logStartOffset first offset that is kept
- * @param highWatermark first offset that cannot be read yet
+ * @param highWatermark first offset that is not committed by a majority yet
  * @param appliedIndex index of the last applied Raft entry
  * @param committedIndex index of the last Raft entry that the replica knows to be committed
  * @param damage why the replica has stopped; empty if it works
+ * @param stableOffset where readers stop: the first offset of the oldest open transaction, or the high watermark
+ * @param oldestTransaction transactional id of that transaction; empty if there is none, or the caller may not see it
  */
 public record ReplicaDescription(
         TopicPartition partition,
@@ -19,4 +21,20 @@ public record ReplicaDescription(
         long appliedIndex,
         long committedIndex,
         long bytesOnDisk,
-        String damage) {}
+        String damage,
+        long stableOffset,
+        String oldestTransaction) {
+    /** For a replica without an open transaction. */
+    public ReplicaDescription(
+            TopicPartition partition,
+            ReplicaRole role,
+            long term,
+            long logStartOffset,
+            long highWatermark,
+            long appliedIndex,
+            long committedIndex,
+            long bytesOnDisk,
+            String damage) {
+        this(partition, role, term, logStartOffset, highWatermark, appliedIndex, committedIndex, bytesOnDisk, damage, highWatermark, "");
+    }
+}

@@ -284,6 +284,19 @@ public final class Transaction implements AutoCloseable {
         }
     }
 
+    /**
+     * Whether a loop that polls, processes and commits can go on after this failure of a poll or a transaction. If not, the producer is
+     * fenced, or the failure would happen again.
+     */
+    public static boolean canContinueAfter(HoldfastException failure) {
+        return switch (failure.reason()) {
+            case TRANSACTION_EXPIRED, TRANSACTION_NOT_FOUND, TRANSACTION_NOT_OPEN ->
+                failure.outcome() == WriteOutcome.NOT_APPLIED;
+            case OWNERSHIP_LOST, MEMBER_FENCED, LEASE_LOST -> true;
+            default -> failure.isRetryable();
+        };
+    }
+
     /** Called with the lock held. */
     boolean isOpen() {
         return state == State.OPEN;

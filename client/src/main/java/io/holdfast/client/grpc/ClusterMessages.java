@@ -79,7 +79,9 @@ public final class ClusterMessages {
                 replica.getAppliedIndex(),
                 replica.getCommittedIndex(),
                 replica.getBytesOnDisk(),
-                replica.getDamage());
+                replica.getDamage(),
+                replica.hasStableOffset() ? replica.getStableOffset() : replica.getHighWatermark(),
+                replica.getOldestTransaction());
     }
 
     private static ReplicaRole fromProto(io.holdfast.v1.ReplicaRole role) {
