@@ -105,6 +105,14 @@ public final class Arguments {
         }
     }
 
+    /** A number of 64 bits that is at least 1. */
+    public static final class FromOneLong implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return number(text, 1, Long.MAX_VALUE);
+        }
+    }
+
     /** Text that separates two parts of a line. */
     static final class Separator implements ITypeConverter<String> {
         @Override

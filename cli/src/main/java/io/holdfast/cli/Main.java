@@ -13,6 +13,7 @@ import io.holdfast.cli.quickstart.QuickstartCommand;
 import io.holdfast.cli.security.CertificateCommand;
 import io.holdfast.cli.security.PermissionCommand;
 import io.holdfast.cli.security.UserCommand;
+import io.holdfast.cli.transaction.TransactionCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Method;
@@ -68,6 +69,7 @@ public final class Main implements Runnable {
             ExplainCommand.class,
             ConsumerGroupCommand.class,
             ScheduleCommand.class,
+            TransactionCommand.class,
             ApplyCommand.class,
             ExportCommand.class,
             BackupCommand.class,

@@ -7,6 +7,7 @@ import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.PartitionKeys;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReplicaDescription;
+import io.holdfast.client.ReplicaRole;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -14,6 +15,7 @@ import io.holdfast.node.config.ConfigException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -136,8 +138,8 @@ final class TopicCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description =
-                    "Shows the settings of a topic, and the leader, replicas, offsets and size of each partition.")
+            description = "Shows the settings of a topic, and the leader, replicas, offsets and size of each partition."
+                    + " END is the end for readers. A line after the table names each open transaction that holds it back.")
     int describe(@Mixin ConnectOptions connect, @Parameters(paramLabel = "TOPIC") String name) {
         try (HoldfastClient client = connect.connect()) {
             Topic topic = client.topics().get(name);
@@ -166,8 +168,20 @@ final class TopicCommand implements Runnable {
                         split == null ? "" : split.parent() + " at " + split.parentEnd());
             }
             table.print();
+            new TreeMap<>(sizes).values().forEach(TopicCommand::printStableOffset);
         }
         return 0;
+    }
+
+    private static void printStableOffset(ReplicaDescription replica) {
+        if (replica.stableOffset() < replica.highWatermark()) {
+            Output.line("partition " + replica.partition().partition() + ": readers stop at the stable offset "
+                    + replica.stableOffset() + " of " + replica.highWatermark() + " until "
+                    + (replica.oldestTransaction().isEmpty()
+                            ? "a transaction"
+                            : "the transaction of '" + replica.oldestTransaction() + "'")
+                    + " ends");
+        }
     }
 
     private static void addSizes(
@@ -175,7 +189,10 @@ final class TopicCommand implements Runnable {
         try {
             for (ReplicaDescription replica : client.cluster().describe(address).replicas()) {
                 if (replica.partition().topic().equals(topic)) {
-                    sizes.putIfAbsent(replica.partition().partition(), replica);
+                    sizes.merge(
+                            replica.partition().partition(),
+                            replica,
+                            (first, next) -> next.role() == ReplicaRole.LEADER ? next : first);
                 }
             }
         } catch (HoldfastException e) {

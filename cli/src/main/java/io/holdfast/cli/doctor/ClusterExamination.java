@@ -58,6 +58,9 @@ final class ClusterExamination {
         topics(topics);
         queueGroups();
         consumerGroups();
+        new TransactionExamination(
+                        findings, client.cluster().describe().answered().now())
+                .run(client.transactions());
     }
 
     /** Asks each node for its view of the cluster, and compares the nodes' clocks. */

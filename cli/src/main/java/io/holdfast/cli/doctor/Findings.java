@@ -33,6 +33,10 @@ final class Findings {
         fine.add(what);
     }
 
+    List<Finding> all() {
+        return List.copyOf(findings);
+    }
+
     boolean hasProblem() {
         return findings.stream().anyMatch(finding -> finding.severity == Severity.PROBLEM);
     }

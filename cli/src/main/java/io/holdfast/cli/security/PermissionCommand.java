@@ -44,7 +44,8 @@ public final class PermissionCommand implements Runnable {
         @Nullable
         String group;
 
-        @Option(names = "--producer", description = "Named producers: name, or prefix that ends with *.")
+        @Option(names = "--producer", description = "Named producers and transactional ids: name, or prefix that ends with *. For a transactional id,"
+ + " publish permits its use, describe shows it, and alter permits transaction abort.")
         @Nullable
         String producer;
 
@@ -102,6 +103,7 @@ public final class PermissionCommand implements Runnable {
                 "",
                 "  holdfast permission grant billing publish invoices",
                 "  holdfast permission grant billing consume 'orders.*' --group 'billing-*'",
+                "  holdfast permission grant billing publish --producer 'billing-*'",
                 "  holdfast permission grant role:operators operate --cluster"
             })
     int grant(@Mixin ConnectOptions connect, @Mixin Grant grant) {

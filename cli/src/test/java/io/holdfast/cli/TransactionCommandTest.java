@@ -1,0 +1,104 @@
+package io.holdfast.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.client.ErrorReason;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionSettings;
+import io.holdfast.testing.EmbeddedNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+class TransactionCommandTest {
+    private static final String ID = "-shop/1 \u001b[2J";
+
+    private static EmbeddedNode node;
+
+    @BeforeAll
+    static void start() {
+        node = EmbeddedNode.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static String[] transaction(String command, String... more) {
+        List<String> words = new ArrayList<>(List.of("transaction", command, "-a", node.address()));
+        words.addAll(List.of(more));
+        return words.toArray(String[]::new);
+    }
+
+    private static String topic() {
+        return CommandRun.output("topic", "describe", "orders", "-a", node.address());
+    }
+
+    @Test
+    void shouldFindAndAbortTheTransactionThatHoldsReadersBack() throws Exception {
+        try (HoldfastClient client = node.connect()) {
+            client.topics().create("orders", 1, 1);
+            client.newTransactionalProducer("unused");
+            Producer producer = client.newTransactionalProducer(
+                    new TransactionSettings(ID, Duration.ofMinutes(15)), ProducerSettings.DEFAULT);
+            Transaction open = producer.beginTransaction();
+            open.send(ProducerRecord.of("orders", null, new byte[1])).join();
+
+            assertThat(topic()).contains("partition 0: readers stop at the stable offset 0 of 1", "'-shop/1 ");
+            assertThat(CommandRun.output(transaction("list")))
+                    .containsPattern("-shop/1 \\S+ +open +\\d+ +\\S+ +15m +1 +-\n")
+                    .containsPattern("unused +idle")
+                    .doesNotContain("\u001b");
+            assertThat(CommandRun.output(transaction("list", "--active", "-o", "json")))
+                    .hasLineCount(1);
+            assertThat(CommandRun.output(transaction("describe", "--", ID)))
+                    .contains("is open", "  partition orders/0\n")
+                    .doesNotContain("\u001b");
+            JsonNode described =
+                    new ObjectMapper().readTree(CommandRun.output(transaction("describe", "-o", "json", "--", ID)));
+            assertThat(described.get("id").asText()).isEqualTo(ID);
+            assertThat(described.at("/partitions/0/topic").asText()).isEqualTo("orders");
+            long number = described.get("number").asLong();
+
+            assertThat(CommandRun.output(transaction("abort", "--plan", "--", ID)))
+                    .contains("would abort transaction " + number, "orders/0");
+            CommandRun other = CommandRun.of(transaction("abort", "--number", "" + (number + 1), "--", ID));
+            assertThat(other.code()).isEqualTo(1);
+            assertThat(other.err()).contains("is not open");
+            assertThat(CommandRun.output(transaction("abort", "--number", "" + number, "--", ID)))
+                    .startsWith("aborted");
+
+            assertThatThrownBy(open::commit)
+                    .isInstanceOfSatisfying(
+                            HoldfastException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(ErrorReason.TRANSACTION_EXPIRED));
+            while (topic().contains("readers stop")) {
+                Thread.sleep(20);
+            }
+            assertThat(CommandRun.of(transaction("abort", "unused")).code()).isEqualTo(1);
+            assertThat(CommandRun.output("topic", "list", "-a", node.address())).doesNotContain("__holdfast");
+        }
+    }
+
+    @Test
+    void shouldSayThatAnIdIsNotKnown() {
+        for (String command : List.of("describe", "abort")) {
+            CommandRun run = CommandRun.of(transaction(command, "nothing"));
+
+            assertThat(run.code()).isEqualTo(1);
+            assertThat(run.err()).contains("'nothing'").hasLineCount(1);
+        }
+    }
+}
