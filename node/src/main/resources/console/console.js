@@ -18,6 +18,8 @@ const ROUTES = [
   ['record/*/*/*', 'record'],
   ['schedule', 'schedule'],
   ['schedule/*', 'schedule'],
+  ['transactions', 'transactions'],
+  ['transactions/*', 'transaction'],
   ['cluster', 'cluster'],
   ['access', 'access'],
 ];
@@ -28,6 +30,7 @@ const SECTIONS = [
   ['groups', 'Consumer groups'],
   ['queues', 'Queues'],
   ['schedule', 'Schedule'],
+  ['transactions', 'Transactions'],
   ['cluster', 'Cluster', 'cluster'],
   ['access', 'Access', 'users'],
 ];

@@ -75,12 +75,17 @@ export const get = (where, query, signal) => call('GET', where, { query, signal 
 export const post = (where, body = {}) => call('POST', where, { body });
 
 /** The name goes into the body, because a path cannot hold every name, such as `..`. */
-export const describeGroup = (name, signal) =>
-  call('POST', '/v1/consumerGroups:describe', { body: { name }, signal: AbortSignal.any([signal, AbortSignal.timeout(READ_MS_MAX)]) });
+export const describe = (collection, body, signal) =>
+  call('POST', `/v1/${collection}:describe`, { body, signal: AbortSignal.any([signal, AbortSignal.timeout(READ_MS_MAX)]) });
+
+export const describeGroup = (name, signal) => describe('consumerGroups', { name }, signal);
 
 /**
  * All pages of a list.
+ * @param {string} where a path of the API
  * @param {string} field name of the list in the answer
+ * @param {Object<string, unknown>} [query]
+ * @param {AbortSignal} [signal]
  */
 export async function list(where, field, query = {}, signal = undefined) {
   const all = [];

@@ -10,6 +10,8 @@ const RATE_SECONDS_MIN = 2;
  * @property {number} partition
  * @property {string} start first offset that is stored
  * @property {string} end offset of the next record
+ * @property {string} [stableOffset] where readers stop, if an open transaction holds them back
+ * @property {string} [oldestTransaction] id of that transaction; empty if the user may not see it
  * @property {number} bytes on the disk of one replica
  * @property {number | undefined} rate records per second since an earlier load
  * @property {{node: number, role: string, end: string, damage: string}[]} replicas
@@ -70,13 +72,13 @@ export class PartitionStates {
 }
 
 /** The leader knows the end of the log. If there is none, the replica with the longest log does. */
-function add(states, node, { partition: { topic, partition }, role, logStartOffset, highWatermark, bytesOnDisk, damage }) {
+function add(states, node, { partition: { topic, partition }, role, logStartOffset, highWatermark, stableOffset, oldestTransaction, bytesOnDisk, damage }) {
   const key = `${topic}/${partition}`;
   const known = states.get(key) ?? { topic, partition, start: '0', end: '0', bytes: 0, replicas: [] };
   const isBetter = role === 'LEADER'
     || (!known.replicas.some((one) => one.role === 'LEADER') && minus(highWatermark, known.end) >= 0);
   known.replicas.push({ node, role, end: highWatermark, damage });
   states.set(key, isBetter
-    ? { ...known, start: logStartOffset, end: highWatermark, bytes: Number(bytesOnDisk) }
+    ? { ...known, start: logStartOffset, end: highWatermark, stableOffset, oldestTransaction, bytes: Number(bytesOnDisk) }
     : known);
 }

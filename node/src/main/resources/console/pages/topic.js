@@ -36,7 +36,7 @@ export default function open(page) {
     { head: 'Leader', cell: (state) => (leaders.get(state.partition) ? `Node ${leaders.get(state.partition)}` : badge('none', 'warn')) },
     { head: 'Replicas', cell: (state) => state.replicas.map((one) => replica(one, state)) },
     { head: 'First offset', number: true, hint: 'Of the records that are stored', cell: (state) => count(state.start) },
-    { head: 'Next offset', number: true, hint: 'Of the next record that is written', value: (state) => Number(state.end), cell: (state) => count(state.end) },
+    { head: 'Next offset', number: true, hint: 'Of the next record that is written', value: (state) => Number(state.end), cell: (state) => html`${count(state.end)} ${stable(state)}` },
     { head: 'Written', number: true, hint: 'Records written per second', value: (state) => state.rate ?? 0, cell: (state) => perSecond(state.rate) },
     { head: 'Size', number: true, value: (state) => state.bytes, cell: (state) => size(state, topic.config) },
     {
@@ -139,11 +139,21 @@ function remove(topic, total) {
   });
 }
 
+/** Names the open transaction that holds the readers of a partition back. */
+function stable({ stableOffset, oldestTransaction }) {
+  if (stableOffset === undefined) {
+    return nothing;
+  }
+  const label = badge(`readers wait at ${count(stableOffset)}`);
+  return oldestTransaction ? html`<a href="#/transactions/${encodeURIComponent(oldestTransaction)}">${label}</a>` : label;
+}
+
 function trim(name, state, done) {
+  const end = state.stableOffset ?? state.end;
   ask({
     title: `Trim ${name}/${state.partition}`,
-    fields: html`<label>First offset to keep <input name="offset" type="number" min=${state.start} max=${state.end} required .value=${state.end}></label>`,
-    command: ({ offset = state.end }) => holdfast(['topic', 'trim', name, state.partition, offset]),
+    fields: html`<label>First offset to keep <input name="offset" type="number" min=${state.start} max=${end} required .value=${end}></label>`,
+    command: ({ offset = end }) => holdfast(['topic', 'trim', name, state.partition, offset]),
     plan: async ({ offset }) => {
       const { records: [next] } = await get(path`/v1/topics/${name}/partitions/${state.partition}/records`, { 'start.offset': offset, recordsMax: 1 });
       return html`This deletes <strong>${counted(minus(offset, state.start), 'record')}</strong>${next

@@ -10,11 +10,13 @@ import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.PeekSettings;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueConsumer;
 import io.holdfast.client.QueueDelivery;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.QueueSettings;
+import io.holdfast.client.TransactionSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -150,6 +152,33 @@ class ConsoleIT extends HealthyCluster {
         browser.click(button);
         checkCommand(command);
         browser.click("Cancel");
+    }
+
+    @Test
+    void shouldAbortATransaction() {
+        String id = "../" + HOSTILE.replace("'", "\"");
+        client.topics().create("held", 1, 3);
+        try (Producer producer = client.newTransactionalProducer(
+                new TransactionSettings(id, Duration.ofMinutes(15)), ProducerSettings.DEFAULT)) {
+            producer.beginTransaction().send(ProducerRecord.of("held", null, bytes("open"))).join();
+            browser.go("topics/held");
+            browser.see("readers wait at 0");
+            browser.go("transactions");
+            browser.see(id);
+            browser.run("document.querySelector('main table a').click()");
+            browser.see("held/0");
+
+            browser.click("Abort");
+            browser.see("in 1 participant");
+            checkCommand("transaction abort '" + id + "' --number");
+            browser.click("Abort");
+
+            browser.see("No transaction is active");
+            browser.see("expired");
+            assertThat(browser.run("return window.broken")).isNull();
+        } finally {
+            client.topics().delete("held");
+        }
     }
 
     /** A record that a person looks at and leaves is not a failure. */
