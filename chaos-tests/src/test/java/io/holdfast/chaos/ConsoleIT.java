@@ -160,7 +160,9 @@ class ConsoleIT extends HealthyCluster {
         client.topics().create("held", 1, 3);
         try (Producer producer = client.newTransactionalProducer(
                 new TransactionSettings(id, Duration.ofMinutes(15)), ProducerSettings.DEFAULT)) {
-            producer.beginTransaction().send(ProducerRecord.of("held", null, bytes("open"))).join();
+            producer.beginTransaction()
+                    .send(ProducerRecord.of("held", null, bytes("open")))
+                    .join();
             browser.go("topics/held");
             browser.see("readers wait at 0");
             browser.go("transactions");

@@ -91,7 +91,8 @@ class TransactionClientIT {
 
     /** Partitions may learn of a commit after its answer. */
     private static void assertHasOnly(String topic, List<String> expected) {
-        RunningCluster.await("the records of " + topic, PATIENCE, () -> values(topic).containsAll(expected));
+        RunningCluster.await(
+                "the records of " + topic, PATIENCE, () -> values(topic).containsAll(expected));
         assertThat(values(topic)).containsExactlyInAnyOrderElementsOf(expected);
     }
 
@@ -228,7 +229,11 @@ class TransactionClientIT {
                 Transaction transaction = stored(producer, "growing", Integer.toString(sent));
                 if (sent == 0) {
                     client.topics()
-                            .update("growing", client.topics().get("growing").config().toBuilder().partitions(2).build());
+                            .update(
+                                    "growing",
+                                    client.topics().get("growing").config().toBuilder()
+                                            .partitions(2)
+                                            .build());
                 }
                 numbers(sent + 1, sent + 10).forEach(value -> transaction.send(record("growing", value)));
                 transaction.commit();
@@ -273,7 +278,9 @@ class TransactionClientIT {
                 }
             }
         } catch (HoldfastException e) {
-            assertThat(Transaction.canContinueAfter(e)).as(e.getMessage()).isTrue(); // a session can end on a slow machine
+            assertThat(Transaction.canContinueAfter(e))
+                    .as(e.getMessage())
+                    .isTrue(); // a session can end on a slow machine
         }
         return !records.isEmpty();
     }
@@ -294,7 +301,8 @@ class TransactionClientIT {
             QueueDelivery second = consumer.poll(PATIENCE);
             assertThat(second.failureCount()).isZero();
             Transaction stale = stored(producer, "done", "stale");
-            assertThatThrownBy(() -> stale.accept(client.queueLeases("jobs", "work", "other"), List.of(first.leaseToken())))
+            assertThatThrownBy(() ->
+                            stale.accept(client.queueLeases("jobs", "work", "other"), List.of(first.leaseToken())))
                     .isInstanceOf(HoldfastException.class);
             assertNotApplied(stale::commit, ErrorReason.LEASE_LOST);
             Transaction transaction = stored(producer, "done", "result");

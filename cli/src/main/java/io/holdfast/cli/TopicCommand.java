@@ -138,8 +138,9 @@ final class TopicCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Shows the settings of a topic, and the leader, replicas, offsets and size of each partition."
-                    + " END is the end for readers. A line after the table names each open transaction that holds it back.")
+            description =
+                    "Shows the settings of a topic, and the leader, replicas, offsets and size of each partition."
+                            + " END is the end for readers. A line after the table names each open transaction that holds it back.")
     int describe(@Mixin ConnectOptions connect, @Parameters(paramLabel = "TOPIC") String name) {
         try (HoldfastClient client = connect.connect()) {
             Topic topic = client.topics().get(name);

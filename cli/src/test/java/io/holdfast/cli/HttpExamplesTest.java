@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/http.md, in their order, with one node. */
+/** Runs the commands of docs/http.md and docs/transactions.md, in their order, with one node. */
 class HttpExamplesTest {
     private static final Pattern TOKEN = Pattern.compile("\"leaseToken\":\"([^\"]+)\"");
+    private static final Pattern TRANSACTION = Pattern.compile("\"(?:transaction|next)\":(\\{[^}]+})");
 
     @Test
     void shouldRunTheExamples(@TempDir Path data) throws Exception {
@@ -26,26 +28,35 @@ class HttpExamplesTest {
                 new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0,
                 "needs curl: apt-get install curl");
         List<String> lines = Files.readAllLines(Path.of("..", "docs", "http.md"));
-        List<String> examples = lines.stream()
+        List<String> examples = Stream.concat(
+                        lines.stream(), Files.readAllLines(Path.of("..", "docs", "transactions.md")).stream())
                 .filter(line -> line.startsWith("    curl ") && line.contains("localhost:7402"))
                 .map(String::trim)
                 .toList();
-        assertThat(examples).hasSizeGreaterThan(10);
+        assertThat(examples).hasSizeGreaterThan(20);
         String host = OneNode.newHost();
         try (Node node = OneNode.start(data, host)) {
             assertThat(node.address()).contains(host);
             String token = "";
+            String transaction = "";
             for (String example : examples) {
                 String answer = run(
                         example.replace("localhost", host)
                                 .replace("TOKEN", token)
+                                .replace("TRANSACTION", transaction)
                                 .replace("curl ", "curl -sS --fail-with-body "),
                         example.contains(" -N "));
                 assertThat(answer).as(example).doesNotContain("\"error\"");
                 Matcher leased = TOKEN.matcher(answer);
                 token = leased.find() ? leased.group(1) : token;
+                Matcher next = TRANSACTION.matcher(answer);
+                transaction = next.find() ? next.group(1) : transaction;
             }
             assertThat(token).isNotEmpty();
+            assertThat(CommandRun.output("consume", "results", "-n", "1", "-a", node.address()))
+                    .contains("result 1");
+            assertThat(CommandRun.output("consume", "results", "-a", node.address()))
+                    .hasLineCount(1);
             int failing = lines.indexOf("    $ curl localhost:7402/v1/topics/nothing");
             assertThat(run(lines.get(failing).replace("$ curl localhost", "curl -sS " + host), false)
                             .trim())

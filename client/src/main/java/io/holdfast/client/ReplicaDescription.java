@@ -35,6 +35,17 @@ public record ReplicaDescription(
             long committedIndex,
             long bytesOnDisk,
             String damage) {
-        this(partition, role, term, logStartOffset, highWatermark, appliedIndex, committedIndex, bytesOnDisk, damage, highWatermark, "");
+        this(
+                partition,
+                role,
+                term,
+                logStartOffset,
+                highWatermark,
+                appliedIndex,
+                committedIndex,
+                bytesOnDisk,
+                damage,
+                highWatermark,
+                "");
     }
 }

@@ -33,6 +33,11 @@ public abstract class SnippetContext {
         note(record);
     }
 
+    protected byte[] invoice(ReceivedRecord order) {
+        note(order);
+        return value;
+    }
+
     protected void note(Object record) {
         outcome.complete(null);
     }

@@ -54,6 +54,16 @@ class SnippetsTest {
         }
     }
 
+    @Test
+    void shouldRunTheProgramsWithTransactions() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start();
+                HoldfastClient client = node.connect()) {
+            client.topics().create("orders", 1, 1);
+            client.topics().create("invoices", 1, 1);
+            assertThat(run("docs/transactions.md", node)).isEqualTo(3);
+        }
+    }
+
     /** @return the number of programs that have run */
     private int run(String page, EmbeddedNode node) throws Exception {
         List<String> snippets = snippets(page);

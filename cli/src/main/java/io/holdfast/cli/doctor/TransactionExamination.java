@@ -54,7 +54,8 @@ final class TransactionExamination {
 
     private Duration age(TransactionStatus transaction) {
         Instant begin = transaction.beginTime();
-        return Duration.ofSeconds(begin == null ? 0 : Duration.between(begin, now).toSeconds());
+        return Duration.ofSeconds(
+                begin == null ? 0 : Duration.between(begin, now).toSeconds());
     }
 
     private void warn(TransactionStatus transaction) {

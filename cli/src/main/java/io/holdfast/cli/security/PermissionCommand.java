@@ -44,8 +44,11 @@ public final class PermissionCommand implements Runnable {
         @Nullable
         String group;
 
-        @Option(names = "--producer", description = "Named producers and transactional ids: name, or prefix that ends with *. For a transactional id,"
- + " publish permits its use, describe shows it, and alter permits transaction abort.")
+        @Option(
+                names = "--producer",
+                description =
+                        "Named producers and transactional ids: name, or prefix that ends with *. For a transactional id,"
+                                + " publish permits its use, describe shows it, and alter permits transaction abort.")
         @Nullable
         String producer;
 

@@ -51,7 +51,9 @@ public final class TransactionCommand implements Runnable {
                     + " an id. LAST says how the one before has ended.")
     int list(
             @Mixin ConnectOptions connect,
-            @Option(names = "--active", description = "Only ids with a transaction that is open, committing or aborting.")
+            @Option(
+                            names = "--active",
+                            description = "Only ids with a transaction that is open, committing or aborting.")
                     boolean active,
             @Mixin OutputOption output) {
         try (HoldfastClient client = connect.connect()) {
@@ -113,7 +115,9 @@ public final class TransactionCommand implements Runnable {
                 return 0;
             }
             Output.error(spec.qualifiedName() + " abort: see holdfast transaction list: "
-                    + (number == 0 ? "no transaction of '" + id + "' is open" : "transaction " + number + " of '" + id + "' is not open"));
+                    + (number == 0
+                            ? "no transaction of '" + id + "' is open"
+                            : "transaction " + number + " of '" + id + "' is not open"));
             return 1;
         }
     }
