@@ -198,7 +198,12 @@ public final class ClusterState {
         if (known == 0 && (local == null || local.isSettled())) {
             known = leaders.getOrDefault(group, 0);
         }
-        return known != 0 && !(local == null && isDown(known)) ? known : placedLeader(group);
+        return known != 0 && (local != null || mayStillLead(group, known)) ? known : placedLeader(group);
+    }
+
+    /** For a group without a replica on this node. Nothing tells this node when the leader that it knows has changed. */
+    private boolean mayStillLead(GroupId group, int node) {
+        return !isDown(node) && (!group.isPartition() || image.needs(group, node));
     }
 
     /** Like {@link #leader}, for clients, which expect the node to be available: 0 if it does not answer. */
