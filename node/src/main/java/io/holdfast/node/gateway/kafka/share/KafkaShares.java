@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.kafka.share;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.Place;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.share.KafkaShareSession.Acknowledgement;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
@@ -30,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaShares {
     private static final int OPENS = 0;
     private static final int CLOSES = -1;
+    /**
+     * As the current leader in an answer, this makes a client take the leader from its metadata. It would ignore any named leader, because
+     * a topic keeps its leader epoch. That includes the default of the field, which is node 0 in epoch 0.
+     */
+    private static final int NO_LEADER = -1;
 
     private final GatewayContext gateway;
     private final KafkaTopicIds ids;
@@ -155,7 +161,10 @@ public final class KafkaShares {
     }
 
     private static PartitionData answer(Place place) {
-        return new PartitionData().setPartitionIndex(place.partition()).setRecords(MemoryRecords.EMPTY);
+        PartitionData answer =
+                new PartitionData().setPartitionIndex(place.partition()).setRecords(MemoryRecords.EMPTY);
+        answer.currentLeader().setLeaderId(NO_LEADER).setLeaderEpoch(TopicView.NO_EPOCH);
+        return answer;
     }
 
     private static List<AcquiredRecords> acquired(List<Delivery> deliveries) {
@@ -207,6 +216,7 @@ public final class KafkaShares {
             topic.partitions().forEach(one -> {
                 ShareAcknowledgeResponseData.PartitionData answer =
                         new ShareAcknowledgeResponseData.PartitionData().setPartitionIndex(one.partitionIndex());
+                answer.currentLeader().setLeaderId(NO_LEADER).setLeaderEpoch(TopicView.NO_EPOCH);
                 answers.partitions().add(answer);
                 settled.add(found.acknowledge(
                                 context,

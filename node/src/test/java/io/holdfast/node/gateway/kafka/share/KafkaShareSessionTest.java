@@ -12,6 +12,8 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.Place;
+import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiRegistry;
@@ -29,6 +31,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.junit.jupiter.api.Test;
 
 class KafkaShareSessionTest {
@@ -58,26 +63,70 @@ class KafkaShareSessionTest {
                         .build());
     }
 
-    private long createTopic() throws IOException {
+    private GatewayContext gateway() {
+        NodeContext node = new NodeContext(
+                null, state, null, new AccessControl(state, false, null), null, null, null, null, Runnable::run, null);
+        return new GatewayContext(node, operations, null);
+    }
+
+    private long createTopic(int node) throws IOException {
         MetadataCommand create = MetadataCommand.newBuilder()
                 .setCreateTopic(CreateTopicCommand.newBuilder()
                         .setName("t")
                         .setReplicas(1)
-                        .addAssignments(PartitionAssignment.newBuilder().addReplicaNodes(1)))
+                        .addAssignments(PartitionAssignment.newBuilder().addReplicaNodes(node)))
                 .build();
         MetadataImage image = MetadataCommands.apply(MetadataImage.EMPTY, 1, 0, create, MetadataReply.newBuilder());
         state.publish(image);
         return Objects.requireNonNull(image.topic("t")).getTopicId();
     }
 
+    /** The default of the field is node 0 in epoch 0. A client would keep its former leader, because that has the same epoch. */
+    @Test
+    void shouldNameNoLeaderInAnswers() throws IOException {
+        addOperations();
+        GatewayContext gateway = gateway();
+        Uuid topic = new KafkaTopicIds(gateway.catalog()).of(createTopic(2));
+        KafkaShares shares = new KafkaShares(gateway);
+        ShareFetchRequestData fetch =
+                new ShareFetchRequestData().setGroupId("g").setMemberId("m");
+        ShareFetchRequestData.FetchTopic fetched = new ShareFetchRequestData.FetchTopic().setTopicId(topic);
+        fetched.partitions().add(new ShareFetchRequestData.FetchPartition());
+        fetch.topics().add(fetched);
+        ShareAcknowledgeRequestData acknowledge = new ShareAcknowledgeRequestData()
+                .setGroupId("g")
+                .setMemberId("m")
+                .setShareSessionEpoch(1);
+        ShareAcknowledgeRequestData.AcknowledgeTopic acknowledged =
+                new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(topic);
+        acknowledged.partitions().add(new ShareAcknowledgeRequestData.AcknowledgePartition());
+        acknowledge.topics().add(acknowledged);
+
+        var refused = shares.fetch(RequestContext.ofNode(1), fetch)
+                .join()
+                .responses()
+                .find(topic)
+                .partitions()
+                .get(0);
+        var settlement = shares.acknowledge(RequestContext.ofNode(1), acknowledge)
+                .join()
+                .responses()
+                .find(topic)
+                .partitions()
+                .get(0);
+
+        assertThat(refused.errorCode()).isEqualTo(KafkaErrors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(refused.currentLeader().leaderId()).isEqualTo(-1);
+        assertThat(settlement.currentLeader().leaderId()).isEqualTo(-1);
+    }
+
     /** Otherwise the lease would end by itself much later, and count as a failure of the record. */
     @Test
     void shouldReleaseRecordsThatComeAfterItsEnd() throws IOException {
         addOperations();
-        NodeContext node = new NodeContext(
-                null, state, null, new AccessControl(state, false, null), null, null, null, null, Runnable::run, null);
-        KafkaShareSession session = new KafkaShareSession(new GatewayContext(node, operations, null), "g", "m");
-        List<Place> from = List.of(new Place(createTopic(), 0));
+
+        KafkaShareSession session = new KafkaShareSession(gateway(), "g", "m");
+        List<Place> from = List.of(new Place(createTopic(1), 0));
         CompletableFuture<?> leased = session.lease(RequestContext.ofNode(1), from, 10, 1 << 20, 1_000);
 
         session.close();
