@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -61,7 +61,7 @@ class KafkaScriptsIT extends KafkaCluster {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"kafkajs.js", "platformatic.mjs"})
+    @ValueSource(strings = {"kafkajs.js", "kafkajs-transactions.js", "platformatic.mjs"})
     void shouldServeNodeJs(String script) throws Exception {
         assumeTrue(
                 Files.exists(SCRIPTS.resolve("node_modules")) && run("node", "--version").code == 0,
@@ -69,15 +69,18 @@ class KafkaScriptsIT extends KafkaCluster {
         runScript("node", script);
     }
 
-    @Test
-    void shouldServePython() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"kafka_python.py,kafka", "python_transactions.py,'kafka, confluent_kafka'"})
+    void shouldServePython(String script, String modules) throws Exception {
         List<String> pythons = new ArrayList<>();
         for (String python : List.of("python3", "/usr/bin/python3")) {
-            if (run(python, "-c", "import kafka").code == 0) {
+            if (run(python, "-c", "import " + modules).code == 0) {
                 pythons.add(python);
             }
         }
-        assumeTrue(!pythons.isEmpty(), "needs python3 with kafka-python: apt-get install python3-kafka");
-        runScript(pythons.get(0), "kafka_python.py");
+        assumeTrue(
+                !pythons.isEmpty(),
+                "needs python3 with its clients: apt-get install python3-kafka python3-confluent-kafka");
+        runScript(pythons.get(0), script);
     }
 }

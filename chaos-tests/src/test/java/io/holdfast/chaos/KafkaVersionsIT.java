@@ -47,8 +47,8 @@ class KafkaVersionsIT extends HealthyCluster {
     private static final String GROUP = "bills";
 
     /** These need no permission, or leave out what the user may not see. */
-    private static final Set<KafkaApi> NOT_REFUSED =
-            EnumSet.of(KafkaApi.API_VERSIONS, KafkaApi.LIST_GROUPS, KafkaApi.DESCRIBE_CLUSTER);
+    private static final Set<KafkaApi> NOT_REFUSED = EnumSet.of(
+            KafkaApi.API_VERSIONS, KafkaApi.LIST_GROUPS, KafkaApi.LIST_TRANSACTIONS, KafkaApi.DESCRIBE_CLUSTER);
 
     private static Uuid topicId = Uuid.ZERO_UUID;
 
@@ -71,7 +71,7 @@ class KafkaVersionsIT extends HealthyCluster {
     @EnumSource(KafkaApi.class)
     void shouldSayARefusalInEveryVersion(KafkaApi api) throws Exception {
         SoftAssertions softly = new SoftAssertions();
-        // Everybody may find the coordinator of a group, and open a producer. Nobody may do so for a transaction.
+        // Everybody may find the coordinator of a group, and open a producer. A transactional id needs a permission.
         Map<String, Object> refused = Map.of("key_type", 1, "transactional_id", "transaction");
         for (int version = Math.max(api.oldest, ApiKeys.forId(api.key).oldestVersion());
                 version <= api.newest;

@@ -240,6 +240,19 @@ public final class ProducerTable implements ReplicatedTable {
                 .build();
     }
 
+    /** Without the recent batches. */
+    Map<Long, ProducerRow> rows() {
+        Map<Long, ProducerRow> rows = new HashMap<>();
+        states.forEach((producerId, state) -> rows.put(
+                producerId,
+                ProducerRow.newBuilder()
+                        .setEpoch(state.epoch)
+                        .setNextSequence(state.nextSequence)
+                        .setLastMs(state.lastMs)
+                        .build()));
+        return rows;
+    }
+
     /** 0 if the producer is not known in this epoch. */
     long nextSequence(long producerId, int epoch) {
         State state = states.get(producerId);

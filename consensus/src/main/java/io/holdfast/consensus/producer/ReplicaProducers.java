@@ -4,6 +4,7 @@ import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.internal.v1.EvictProducersCommand;
 import io.holdfast.internal.v1.ProducerRow;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +21,13 @@ public final class ReplicaProducers implements ReplicaComponent {
         return replica.activate()
                 .thenCompose(ok -> replica.barrier())
                 .thenApply(ok -> replica.ask(ProducerTable.TYPE, table -> Optional.ofNullable(table.row(producerId))));
+    }
+
+    /** Like {@link #find}, for all producers by their ids. The rows have only the epoch, the next sequence and the time. */
+    public CompletableFuture<Map<Long, ProducerRow>> all() {
+        return replica.activate()
+                .thenCompose(ok -> replica.barrier())
+                .thenApply(ok -> replica.ask(ProducerTable.TYPE, ProducerTable::rows));
     }
 
     /**

@@ -203,11 +203,6 @@ public final class GroupOffsets {
                 && refusal.reason() == ErrorReason.ERROR_REASON_GROUP_NOT_FOUND;
     }
 
-    /** All committed offsets of a group; none if it does not exist. */
-    public CompletableFuture<Map<Place, Committed>> committed(RequestContext context, String group) {
-        return read(context, group).thenApply(Offsets::committed);
-    }
-
     /** The committed and staged offsets of a group; none if it does not exist. */
     public CompletableFuture<Offsets> read(RequestContext context, String group) {
         CompletableFuture<Offsets> found;

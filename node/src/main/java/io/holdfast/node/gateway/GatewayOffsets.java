@@ -1,5 +1,7 @@
 package io.holdfast.node.gateway;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.ConsumerGroupServices;
@@ -10,6 +12,7 @@ import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
+import io.holdfast.v1.TransactionRef;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,18 +36,32 @@ public final class GatewayOffsets {
         this.services = services;
     }
 
-    /** All offsets of a group, by topic and partition; none if it does not exist. As in the API, they belong to the description of the group. */
-    public CompletableFuture<Map<String, Map<Integer, GroupOffset>>> committed(RequestContext context, String group) {
-        return services.offsets().committed(context, group).thenApply(all -> {
-            Map<String, Map<Integer, GroupOffset>> topics = new HashMap<>();
-            all.forEach((place, one) -> {
+    /**
+     * The offsets of a group at one moment, by topic and partition.
+     *
+     * @param staged partitions whose offset changes if an open transaction commits. They need not have a committed offset yet
+     */
+    public record Offsets(Map<String, Map<Integer, GroupOffset>> committed, SetMultimap<String, Integer> staged) {}
+
+    /** All offsets of a group; none if it does not exist. As in the API, they belong to the description of the group. */
+    public CompletableFuture<Offsets> read(RequestContext context, String group) {
+        return services.offsets().read(context, group).thenApply(all -> {
+            Offsets named = new Offsets(new HashMap<>(), HashMultimap.create());
+            all.committed().forEach((place, one) -> {
                 TopicRow topic = state.image().topic(place.topicId());
                 if (topic != null) {
-                    topics.computeIfAbsent(topic.getName(), name -> new HashMap<>())
+                    named.committed
+                            .computeIfAbsent(topic.getName(), name -> new HashMap<>())
                             .put(place.partition(), new GroupOffset(one.offset(), one.metadata(), one.leaderEpoch()));
                 }
             });
-            return topics;
+            for (GroupOffsets.Place place : all.staged()) {
+                TopicRow topic = state.image().topic(place.topicId());
+                if (topic != null) {
+                    named.staged.put(topic.getName(), place.partition());
+                }
+            }
+            return named;
         });
     }
 
@@ -88,9 +105,35 @@ public final class GatewayOffsets {
             RequestContext context, String group, String member, long seenVersion, Map<Place, GroupOffset> offsets) {
         return services.coordinated()
                 .commit(context, group, member, seenVersion, stored(offsets))
-                .thenApply(isCommitted -> offsets.keySet().stream()
-                        .filter(place -> !isCommitted.getOrDefault(stored(place), false))
-                        .collect(Collectors.toSet()));
+                .thenApply(isWritten -> leftOut(offsets, isWritten));
+    }
+
+    /**
+     * Like {@link #commit}, but the offsets count only if the transaction commits. The group may have members. A gateway that checks its own
+     * member must do so again afterwards: the next owner of a partition may have read the offsets before these were staged.
+     */
+    public CompletableFuture<Void> stage(
+            RequestContext context, TransactionRef transaction, String group, Map<Place, GroupOffset> offsets) {
+        return services.offsets().stage(context, transaction, group, stored(offsets));
+    }
+
+    /** Like {@link #commitOfMember}, but the offsets count only if the transaction commits. */
+    public CompletableFuture<Set<Place>> stageOfMember(
+            RequestContext context,
+            TransactionRef transaction,
+            String group,
+            String member,
+            long seenVersion,
+            Map<Place, GroupOffset> offsets) {
+        return services.coordinated()
+                .stage(context, transaction, group, member, seenVersion, stored(offsets))
+                .thenApply(isWritten -> leftOut(offsets, isWritten));
+    }
+
+    private static Set<Place> leftOut(Map<Place, GroupOffset> offsets, Map<GroupOffsets.Place, Boolean> isWritten) {
+        return offsets.keySet().stream()
+                .filter(place -> !isWritten.getOrDefault(stored(place), false))
+                .collect(Collectors.toSet());
     }
 
     private static Map<GroupOffsets.Place, GroupOffsets.Committed> stored(Map<Place, GroupOffset> offsets) {

@@ -59,32 +59,42 @@ public final class LedPartition {
         return replica.stableOffset();
     }
 
-    /**
-     * Runs a task once when the record with this offset is below the stable offset. The task must not block.
-     *
-     * @return ends the wait
-     */
-    public Runnable whenReadable(long offset, Runnable wake) {
-        return replica.whenReadable(offset, wake);
+    /** The offset after the last record that exists below an offset. Aborted records do not exist. */
+    public long recordsEnd(long before) {
+        return replica.log().recordsEnd(before);
     }
 
-    /** Reads stored batches below the stable offset without waiting, and reads ahead if the consumer is far behind. */
-    public CompletableFuture<ReadResponse> read(long offset, int bytesMax) {
+    /**
+     * Runs a task once when the record with this offset can be read. The task must not block.
+     *
+     * @param uncommitted whether the reader takes records of open transactions
+     * @return ends the wait
+     */
+    public Runnable whenReadable(long offset, boolean uncommitted, Runnable wake) {
+        return uncommitted ? replica.whenAppended(offset, wake) : replica.whenReadable(offset, wake);
+    }
+
+    /**
+     * Reads stored batches without waiting. If the consumer is far behind, it reads committed records ahead.
+     *
+     * @param uncommitted whether the reader takes records of open transactions
+     */
+    public CompletableFuture<ReadResponse> read(long offset, int bytesMax, boolean uncommitted) {
         if (offset < startOffset()) { // deleted, even if it was read ahead
-            return readNow(offset, bytesMax);
+            return readNow(offset, bytesMax, uncommitted);
         }
         GroupId group = replica.group().group();
-        return ahead.takeOr(new Position(group, offset), bytesMax, () -> readNow(offset, bytesMax))
+        return ahead.takeOr(new Position(group, offset), bytesMax, () -> readNow(offset, bytesMax, uncommitted))
                 .thenApply(found -> {
                     long next = found.getNextOffset();
-                    if (found.getBatches().size() >= LARGE_READ_BYTES && next < found.getHighWatermark()) {
-                        ahead.start(new Position(group, next), bytesMax, () -> readNow(next, bytesMax));
+                    if (found.getBatches().size() >= LARGE_READ_BYTES && next < stableOffset()) {
+                        ahead.start(new Position(group, next), bytesMax, () -> readNow(next, bytesMax, false));
                     }
                     return found;
                 });
     }
 
-    private CompletableFuture<ReadResponse> readNow(long offset, int bytesMax) {
+    private CompletableFuture<ReadResponse> readNow(long offset, int bytesMax, boolean uncommitted) {
         return operations.call(
                 context,
                 LogServiceGrpc.getReadMethod(),
@@ -96,6 +106,7 @@ public final class LedPartition {
                         .setConsistency(consistency(offset <= highWatermark()))
                         .setFormat(ReadFormat.READ_FORMAT_BATCHES)
                         .setBytesMax(bytesMax)
+                        .setUncommitted(uncommitted)
                         .build());
     }
 

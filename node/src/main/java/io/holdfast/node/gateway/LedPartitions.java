@@ -6,6 +6,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.transaction.OpenTransaction;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
@@ -20,6 +21,10 @@ import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.WriteOutcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -68,16 +73,46 @@ public final class LedPartitions {
         return row == null ? null : toRead(context, row.getName(), place.partition());
     }
 
-    /** @throws Refusal if the caller may not see the topic, there is no such partition, or this node does not lead it */
-    public OffsetSearch toSearch(RequestContext context, TopicPartition partition) {
+    /**
+     * @param uncommitted whether the search includes records of open transactions
+     * @throws Refusal if the caller may not see the topic, there is no such partition, or this node does not lead it
+     */
+    public OffsetSearch toSearch(RequestContext context, TopicPartition partition, boolean uncommitted) {
         access.check(context, "LookupOffsets", Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
         TopicRow row = state.topic(partition.getTopic());
         return new OffsetSearch(
                 context,
                 new TopicView(row, state),
                 led(row, partition.getPartition()),
-                at -> lookUp(context, partition, at),
+                at -> lookUp(context, partition, at, uncommitted),
+                uncommitted,
                 searches);
+    }
+
+    /**
+     * The producers of a partition, after all batches that were acknowledged before the call.
+     *
+     * @throws Refusal if the caller may not see the topic, there is no such partition, or this node does not lead it
+     */
+    public CompletableFuture<List<ProducerView>> producers(RequestContext context, TopicPartition partition) {
+        access.check(context, "DescribeProducer", Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
+        PartitionReplica replica = led(state.topic(partition.getTopic()), partition.getPartition());
+        return replica.component(ReplicaProducers.class).all().thenApply(rows -> {
+            Map<Long, ProducerView.Open> open = new HashMap<>();
+            for (OpenTransaction one : replica.openTransactions()) {
+                Long first = one.firstOffset();
+                if (first != null) {
+                    open.put(
+                            one.stamp().getProducerId(),
+                            new ProducerView.Open(
+                                    one.stamp().getId(), one.stamp().getNumber(), first));
+                }
+            }
+            List<ProducerView> producers = new ArrayList<>();
+            rows.forEach((id, row) -> producers.add(
+                    new ProducerView(id, row.getEpoch(), row.getNextSequence(), row.getLastMs(), open.get(id))));
+            return producers;
+        });
     }
 
     private PartitionReplica led(TopicRow topic, int partition) {
@@ -92,13 +127,15 @@ public final class LedPartitions {
 
     /** The stable offset of a partition, even if another node leads it. */
     public CompletableFuture<Long> end(RequestContext context, TopicPartition partition) {
-        return lookUp(context, partition, OffsetSearch.LATEST);
+        return lookUp(context, partition, OffsetSearch.LATEST, false);
     }
 
-    private CompletableFuture<Long> lookUp(RequestContext context, TopicPartition partition, Start at) {
+    private CompletableFuture<Long> lookUp(
+            RequestContext context, TopicPartition partition, Start at, boolean uncommitted) {
         LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
                 .addPartitions(partition)
                 .setAt(at)
+                .setUncommitted(uncommitted)
                 .build();
         return operations
                 .call(context, LogServiceGrpc.getLookupOffsetsMethod(), request)

@@ -28,6 +28,7 @@ public final class OffsetSearch {
     private final TopicView topic;
     private final PartitionReplica replica;
     private final Function<Start, CompletableFuture<Long>> lookup;
+    private final boolean uncommitted;
     private final Executor searches;
 
     /** @param lookup also confirms that the replica has all committed records */
@@ -36,11 +37,13 @@ public final class OffsetSearch {
             TopicView topic,
             PartitionReplica replica,
             Function<Start, CompletableFuture<Long>> lookup,
+            boolean uncommitted,
             Executor searches) {
         this.context = context;
         this.topic = topic;
         this.replica = replica;
         this.lookup = lookup;
+        this.uncommitted = uncommitted;
         this.searches = searches;
     }
 
@@ -53,9 +56,14 @@ public final class OffsetSearch {
         return lookup.apply(Start.newBuilder().setEarliest(true).build());
     }
 
-    /** The stable offset. */
+    /** The stable offset, or the high watermark if the search includes open transactions. */
     public CompletableFuture<Long> end() {
         return lookup.apply(LATEST);
+    }
+
+    /** See {@link LedPartition#recordsEnd}. */
+    public long recordsEnd(long before) {
+        return replica.log().recordsEnd(before);
     }
 
     /**
@@ -70,7 +78,10 @@ public final class OffsetSearch {
         return lookup.apply(Start.newBuilder()
                         .setTime(Timestamps.fromMillis(validMs))
                         .build())
-                .thenApplyAsync(from -> times.firstFrom(timeMs, from, replica.stableOffset()), searches);
+                .thenApplyAsync(
+                        from -> times.firstFrom(
+                                timeMs, from, uncommitted ? replica.highWatermark() : replica.stableOffset()),
+                        searches);
     }
 
     /**

@@ -89,7 +89,7 @@ public final class AccessControl {
                 state.checkLoaded();
                 throw principal.kind() == Principal.Kind.ANONYMOUS
                         ? Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, decision.reason)
-                        : Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, decision.reason);
+                        : Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, decision.reason, need.facts());
             }
         }
     }

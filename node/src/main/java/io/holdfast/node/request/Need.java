@@ -3,6 +3,7 @@ package io.holdfast.node.request;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ResourceType;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Something that a principal must be permitted to do.
@@ -32,6 +33,11 @@ public record Need(Action action, ResourceType type, String name) {
             case ACTION_CREATE, ACTION_ALTER, ACTION_DELETE, ACTION_OPERATE -> true;
             default -> false;
         };
+    }
+
+    /** For the refusal of a request, which may need several permissions. */
+    Map<String, String> facts() {
+        return Map.of("resource_type", type.name().substring("RESOURCE_TYPE_".length()));
     }
 
     /** For messages to people, such as {@code publish to topic 'orders'}. */

@@ -11,6 +11,7 @@ import io.holdfast.node.gateway.kafka.group.KafkaGroupViews;
 import io.holdfast.node.gateway.kafka.group.KafkaGroups;
 import io.holdfast.node.gateway.kafka.group.KafkaMembers;
 import io.holdfast.node.gateway.kafka.group.KafkaOffsets;
+import io.holdfast.node.gateway.kafka.group.KafkaStagedOffsets;
 import io.holdfast.node.gateway.kafka.log.KafkaEpochs;
 import io.holdfast.node.gateway.kafka.log.KafkaFetch;
 import io.holdfast.node.gateway.kafka.log.KafkaOffsetLookup;
@@ -21,16 +22,26 @@ import io.holdfast.node.gateway.kafka.topic.KafkaConfigs;
 import io.holdfast.node.gateway.kafka.topic.KafkaMetadata;
 import io.holdfast.node.gateway.kafka.topic.KafkaReplicas;
 import io.holdfast.node.gateway.kafka.topic.KafkaTopics;
+import io.holdfast.node.gateway.kafka.transaction.KafkaProducerStates;
+import io.holdfast.node.gateway.kafka.transaction.KafkaTransactionViews;
+import io.holdfast.node.gateway.kafka.transaction.KafkaTransactions;
+import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
+import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
+import io.holdfast.node.gateway.kafka.wire.Coordinators;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.OpenProducerRequest;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -49,11 +60,15 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -64,6 +79,7 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -77,6 +93,8 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +119,10 @@ final class KafkaCalls {
     private final KafkaGroupViews groupViews;
     private final KafkaGroupAdmin groupAdmin;
     private final KafkaOffsets offsets;
+    private final KafkaStagedOffsets stagedOffsets;
+    private final KafkaTransactions transactions;
+    private final KafkaTransactionViews transactionViews;
+    private final KafkaProducerStates producers;
 
     KafkaCalls(GatewayContext gateway) {
         KafkaPermissions permissions = new KafkaPermissions(gateway.catalog());
@@ -123,6 +145,10 @@ final class KafkaCalls {
         this.shareOffsets = new KafkaShareOffsets(gateway, shareGroups);
         this.groupAdmin = new KafkaGroupAdmin(gateway, groups, shareGroups);
         this.offsets = new KafkaOffsets(gateway, groups, members);
+        this.stagedOffsets = new KafkaStagedOffsets(gateway, offsets, groups, members);
+        this.transactions = new KafkaTransactions(gateway);
+        this.transactionViews = new KafkaTransactionViews(gateway);
+        this.producers = new KafkaProducerStates(gateway);
     }
 
     /** For the share sessions of one connection. */
@@ -137,10 +163,13 @@ final class KafkaCalls {
     /** Completes with null if the client wants no answer; with a failure if only closing the connection is left. */
     CompletableFuture<? extends @Nullable ApiMessage> answer(KafkaConnection from, KafkaRequest request) {
         short version = request.version();
+        ClientSoftware client = new ClientSoftware(from.software(), request.clientId());
+        TransactionCall call = new TransactionCall(request.api(), version, client);
         return switch (request.api()) {
-            case PRODUCE -> from.produce().produce((ProduceRequestData) request.body());
-            case FETCH -> fetches.fetch(from.context(), (FetchRequestData) request.body(), version);
-            case LIST_OFFSETS -> lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body(), version);
+            case PRODUCE -> from.produce().produce((ProduceRequestData) request.body(), call);
+            case FETCH -> fetches.fetch(from.context(), (FetchRequestData) request.body(), version, client);
+            case LIST_OFFSETS ->
+                lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body(), version, client);
             case OFFSET_FOR_LEADER_EPOCH ->
                 epochs.ends(from.context(), (OffsetForLeaderEpochRequestData) request.body());
             case METADATA -> metadata.describe(from.context(), (MetadataRequestData) request.body(), version);
@@ -188,7 +217,7 @@ final class KafkaCalls {
             case CONSUMER_GROUP_DESCRIBE ->
                 groupViews.describeNew(from.context(), (ConsumerGroupDescribeRequestData) request.body());
             case FIND_COORDINATOR ->
-                groups.findCoordinator(from.context(), (FindCoordinatorRequestData) request.body(), version);
+                findCoordinator(from.context(), (FindCoordinatorRequestData) request.body(), version);
             case JOIN_GROUP ->
                 groups.join(from.context(), (JoinGroupRequestData) request.body(), version, request.clientId());
             case SYNC_GROUP -> groups.sync(from.context(), (SyncGroupRequestData) request.body());
@@ -214,8 +243,25 @@ final class KafkaCalls {
                 from.shares().acknowledge(from.context(), (ShareAcknowledgeRequestData) request.body());
             case OFFSET_COMMIT -> offsets.commit(from.context(), (OffsetCommitRequestData) request.body());
             case OFFSET_FETCH -> offsets.fetch(from.context(), (OffsetFetchRequestData) request.body(), version);
-            case INIT_PRODUCER_ID -> initProducer(from, (InitProducerIdRequestData) request.body());
-            case API_VERSIONS -> CompletableFuture.completedFuture(versions(request.isKnown()));
+            case INIT_PRODUCER_ID -> initProducer(from, (InitProducerIdRequestData) request.body(), call);
+            case ADD_PARTITIONS_TO_TXN ->
+                transactions.addPartitions(from.context(), (AddPartitionsToTxnRequestData) request.body(), call);
+            case ADD_OFFSETS_TO_TXN ->
+                transactions.addGroup(from.context(), (AddOffsetsToTxnRequestData) request.body(), call);
+            case TXN_OFFSET_COMMIT ->
+                stagedOffsets.stage(from.context(), (TxnOffsetCommitRequestData) request.body(), call);
+            case END_TXN -> transactions.end(from.context(), (EndTxnRequestData) request.body(), call);
+            case DESCRIBE_TRANSACTIONS ->
+                transactionViews.describe(from.context(), (DescribeTransactionsRequestData) request.body());
+            case LIST_TRANSACTIONS ->
+                transactionViews.list(from.context(), (ListTransactionsRequestData) request.body());
+            case DESCRIBE_PRODUCERS ->
+                producers.describe(from.context(), (DescribeProducersRequestData) request.body());
+            case WRITE_TXN_MARKERS -> producers.abort(from.context(), (WriteTxnMarkersRequestData) request.body());
+            case API_VERSIONS -> {
+                from.noteSoftware(((ApiVersionsRequestData) request.body()).clientSoftwareName());
+                yield CompletableFuture.completedFuture(transactions.withFeature(versions(request.isKnown())));
+            }
             case SASL_HANDSHAKE ->
                 CompletableFuture.completedFuture(
                         from.sasl().handshake((SaslHandshakeRequestData) request.body(), version));
@@ -239,11 +285,19 @@ final class KafkaCalls {
         return response;
     }
 
+    private CompletableFuture<FindCoordinatorResponseData> findCoordinator(
+            RequestContext context, FindCoordinatorRequestData request, short version) {
+        return Coordinators.answer(request, version, key -> switch (request.keyType()) {
+            case Coordinators.OF_GROUP -> groups.coordinator(context, key);
+            case Coordinators.OF_TRANSACTION -> transactions.coordinator(context, key);
+            default -> CompletableFuture.completedFuture(Coordinators.none(KafkaErrors.INVALID_REQUEST));
+        });
+    }
+
     private CompletableFuture<InitProducerIdResponseData> initProducer(
-            KafkaConnection from, InitProducerIdRequestData request) {
-        if (request.transactionalId() != null) { // there are no transactions
-            return CompletableFuture.completedFuture(
-                    new InitProducerIdResponseData().setErrorCode(KafkaErrors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+            KafkaConnection from, InitProducerIdRequestData request, TransactionCall call) {
+        if (request.transactionalId() != null) {
+            return transactions.open(from.context(), request, call);
         }
         return operations
                 .unary(LogServiceGrpc.getOpenProducerMethod())

@@ -6,6 +6,7 @@ import io.holdfast.node.gateway.GatewayConnection;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.log.KafkaProduce;
 import io.holdfast.node.gateway.kafka.share.KafkaShares;
+import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
 import io.holdfast.node.request.RequestContext;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Kafka's side of a client's connection. {@link RequestOrder} decides when each request begins. */
 final class KafkaConnection implements GatewayConnection.Protocol {
+    private static final int SOFTWARE_CHARACTERS_MAX = 100;
+
     private static final Set<KafkaApi> BEFORE_LOGIN =
             EnumSet.of(KafkaApi.API_VERSIONS, KafkaApi.SASL_HANDSHAKE, KafkaApi.SASL_AUTHENTICATE);
 
@@ -34,6 +37,8 @@ final class KafkaConnection implements GatewayConnection.Protocol {
     private final RequestOrder order;
     /** Null until the client is a share consumer. */
     private @Nullable KafkaShares shares;
+
+    private volatile String software = "";
 
     KafkaConnection(GatewayConnection connection, GatewayContext gateway, KafkaCalls calls) {
         this.connection = connection;
@@ -51,6 +56,16 @@ final class KafkaConnection implements GatewayConnection.Protocol {
 
     KafkaSasl sasl() {
         return sasl;
+    }
+
+    /** See {@link ClientSoftware#name}. */
+    String software() {
+        return software;
+    }
+
+    /** Keeps only the start of a name, because a client can make it long. */
+    void noteSoftware(String name) {
+        software = name.substring(0, Math.min(name.length(), SOFTWARE_CHARACTERS_MAX));
     }
 
     KafkaProduce produce() {

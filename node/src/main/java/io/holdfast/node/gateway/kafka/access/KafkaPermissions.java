@@ -49,6 +49,11 @@ public final class KafkaPermissions {
             withPublish(NAMED),
             ResourceType.RESOURCE_TYPE_GROUP,
             NAMED,
+            ResourceType.RESOURCE_TYPE_PRODUCER,
+            operations(
+                    AclOperation.WRITE, Action.ACTION_PUBLISH,
+                    AclOperation.DESCRIBE, Action.ACTION_DESCRIBE,
+                    AclOperation.ALTER, Action.ACTION_ALTER),
             ResourceType.RESOURCE_TYPE_CLUSTER,
             operations(
                     AclOperation.ALTER, Action.ACTION_ALTER,
@@ -134,10 +139,6 @@ public final class KafkaPermissions {
 
     /** An action without a meaning for its resource only lets its holder describe it. */
     private static AclOperation operation(Permission permission) {
-        if (permission.getResourceType() == ResourceType.RESOURCE_TYPE_PRODUCER
-                && permission.getAction() == Action.ACTION_PUBLISH) {
-            return AclOperation.WRITE;
-        }
         return OPERATIONS.getOrDefault(permission.getResourceType(), Map.of()).entrySet().stream()
                 .filter(one -> one.getValue() == permission.getAction())
                 .findFirst()
@@ -174,7 +175,8 @@ public final class KafkaPermissions {
         ResourceType type = type(acl.resourceType);
         Map<AclOperation, Action> operations = type == null ? null : OPERATIONS.get(type);
         if (type == null || operations == null) {
-            throw Refusal.invalid("use an ACL for topics, groups or the cluster: others have no meaning here");
+            throw Refusal.invalid(
+                    "use an ACL for topics, groups, transactional ids or the cluster: others have no meaning here");
         }
         AclOperation operation = AclOperation.fromCode(acl.operation);
         Action action = operations.get(operation);
@@ -267,6 +269,7 @@ public final class KafkaPermissions {
             case TOPIC -> ResourceType.RESOURCE_TYPE_TOPIC;
             case GROUP -> ResourceType.RESOURCE_TYPE_GROUP;
             case CLUSTER -> ResourceType.RESOURCE_TYPE_CLUSTER;
+            case TRANSACTIONAL_ID -> ResourceType.RESOURCE_TYPE_PRODUCER;
             default -> null;
         };
     }

@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import com.google.common.net.HostAndPort;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
@@ -8,24 +7,20 @@ import io.holdfast.node.gateway.GatewayGroups;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
+import io.holdfast.node.gateway.kafka.wire.Coordinators;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -44,14 +39,12 @@ import org.jspecify.annotations.Nullable;
  * Knows the members of the groups of Kafka's consumers that this node coordinates: those whose shard it leads. Any thread.
  */
 public final class KafkaGroups implements AutoCloseable {
-    private static final byte GROUP = 0;
     private static final long TICK_MS = 100;
     private static final int SESSION_MS_MAX = 1_800_000;
     /** Of all groups of this node together. */
     private static final long BYTES_MAX = 64 << 20;
 
     private static final short MEMBER_ID_FIRST = 4;
-    private static final short SEVERAL_KEYS = 4;
     private static final short SEVERAL_MEMBERS = 3;
     private static final short TYPE_NULLABLE = 7;
     private static final short SKIPS_ASSIGNMENT = 9;
@@ -154,40 +147,8 @@ public final class KafkaGroups implements AutoCloseable {
         }
     }
 
-    public CompletableFuture<FindCoordinatorResponseData> findCoordinator(
-            RequestContext context, FindCoordinatorRequestData request, short version) {
-        List<String> keys = version >= SEVERAL_KEYS ? request.coordinatorKeys() : List.of(request.key());
-        List<CompletableFuture<Coordinator>> found = keys.stream()
-                .map(key -> coordinator(context, key, request.keyType()))
-                .toList();
-        return GrpcFutures.all(found).thenApply(all -> {
-            FindCoordinatorResponseData response = new FindCoordinatorResponseData();
-            if (version >= SEVERAL_KEYS) {
-                return response.setCoordinators(new ArrayList<>(all));
-            }
-            Coordinator only = all.get(0);
-            return response.setNodeId(only.nodeId())
-                    .setHost(only.host())
-                    .setPort(only.port())
-                    .setErrorCode(only.errorCode())
-                    .setErrorMessage(only.errorMessage());
-        });
-    }
-
-    private CompletableFuture<Coordinator> coordinator(RequestContext context, String group, byte type) {
-        Coordinator none =
-                new Coordinator().setKey(group).setNodeId(-1).setHost("").setPort(-1);
-        if (type != GROUP) { // there are no transactions
-            return CompletableFuture.completedFuture(
-                    none.setErrorCode(KafkaErrors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
-        }
-        return coordinated.coordinator(context, group).handle((leader, failure) -> {
-            if (leader == null || leader.kafkaAddress().isEmpty()) {
-                return none.setErrorCode(KafkaErrors.COORDINATOR_NOT_AVAILABLE);
-            }
-            HostAndPort address = HostAndPort.fromString(leader.kafkaAddress());
-            return none.setNodeId(leader.id()).setHost(address.getHost()).setPort(address.getPort());
-        });
+    public CompletableFuture<Coordinator> coordinator(RequestContext context, String group) {
+        return coordinated.coordinator(context, group).handle((leader, failure) -> Coordinators.at(leader));
     }
 
     public CompletableFuture<JoinGroupResponseData> join(

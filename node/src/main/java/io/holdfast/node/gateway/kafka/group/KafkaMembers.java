@@ -10,6 +10,7 @@ import io.holdfast.node.gateway.Place;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
+import io.holdfast.node.gateway.kafka.wire.NamePattern;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.AssignedPartition;
@@ -83,7 +84,7 @@ public final class KafkaMembers {
             String instanceId,
             String rack,
             List<String> topics,
-            @Nullable KafkaTopicPattern pattern,
+            @Nullable NamePattern pattern,
             int rebalanceMs,
             Set<Place> owned,
             Map<Place, Long> assigned,
@@ -115,7 +116,7 @@ public final class KafkaMembers {
             RequestContext context, ConsumerGroupHeartbeatRequestData request, String clientId) {
         String member = request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId();
         String expression = request.subscribedTopicRegex();
-        String problem = expression == null ? null : KafkaTopicPattern.problem(expression);
+        String problem = expression == null ? null : NamePattern.problem(expression);
         if (problem != null) {
             return CompletableFuture.completedFuture(new ConsumerGroupHeartbeatResponseData()
                     .setMemberId(member)
@@ -219,7 +220,7 @@ public final class KafkaMembers {
                         : before == null ? List.of() : before.topics,
                 expression == null
                         ? before == null ? null : before.pattern
-                        : expression.isEmpty() ? null : new KafkaTopicPattern(expression),
+                        : expression.isEmpty() ? null : new NamePattern(expression),
                 request.rebalanceTimeoutMs() > 0
                         ? (int) Math.max(
                                 REBALANCE_MIN.toMillis(),

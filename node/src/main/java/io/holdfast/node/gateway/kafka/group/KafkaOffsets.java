@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -60,17 +61,24 @@ public final class KafkaOffsets {
 
     /** Commits take effect in the order of their requests. Those that arrive while others are written share a Raft entry. */
     public CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
+        return commit(context, request, valid -> commits.run(request.groupId(), () -> write(context, request, valid)));
+    }
+
+    /** @param write takes the valid offsets, and completes with a code for each. It does not fail */
+    CompletableFuture<OffsetCommitResponseData> commit(
+            RequestContext context,
+            OffsetCommitRequestData request,
+            Function<Map<Place, GroupOffset>, CompletableFuture<Map<Place, Short>>> write) {
         OffsetCommitResponseData response = new OffsetCommitResponseData();
         Map<Place, GroupOffset> committed = new HashMap<>();
         List<Item> items = new ArrayList<>();
         for (OffsetCommitRequestTopic topic : request.topics()) {
             response.topics().add(collect(context, topic, committed, items));
         }
-        return commits.run(request.groupId(), () -> write(context, request, committed))
-                .thenApply(errors -> {
-                    items.forEach(item -> item.answer.setErrorCode(errors.getOrDefault(item.place, KafkaErrors.NONE)));
-                    return response;
-                });
+        return write.apply(committed).thenApply(errors -> {
+            items.forEach(item -> item.answer.setErrorCode(errors.getOrDefault(item.place, KafkaErrors.NONE)));
+            return response;
+        });
     }
 
     /** Adds the valid offsets of a topic to the commit, and answers the others. */
@@ -138,7 +146,7 @@ public final class KafkaOffsets {
                 .exceptionally(failure -> all(committed, KafkaErrors.ofGroup(failure)));
     }
 
-    private static Map<Place, Short> all(Map<Place, GroupOffset> places, short error) {
+    static Map<Place, Short> all(Map<Place, GroupOffset> places, short error) {
         Map<Place, Short> errors = new HashMap<>();
         places.keySet().forEach(place -> errors.put(place, error));
         return errors;
@@ -172,7 +180,7 @@ public final class KafkaOffsets {
             RequestContext context, OffsetFetchRequestData request, short version) {
         if (version >= SEVERAL_GROUPS) {
             return GrpcFutures.all(request.groups().stream()
-                            .map(group -> fetch(context, group))
+                            .map(group -> fetch(context, group, request.requireStable()))
                             .toList())
                     .thenApply(all -> new OffsetFetchResponseData().setGroups(new ArrayList<>(all)));
         }
@@ -185,7 +193,7 @@ public final class KafkaOffsets {
                                         .setName(one.name())
                                         .setPartitionIndexes(one.partitionIndexes()))
                                 .toList());
-        return fetch(context, only)
+        return fetch(context, only, request.requireStable())
                 .thenApply(found -> version < ERROR_OF_GROUP ? withErrorInPartitions(only, found) : found)
                 .thenApply(found -> new OffsetFetchResponseData()
                         .setErrorCode(found.errorCode())
@@ -223,33 +231,36 @@ public final class KafkaOffsets {
                         .toList());
     }
 
-    private CompletableFuture<OffsetFetchResponseGroup> fetch(RequestContext context, OffsetFetchRequestGroup request) {
+    /** @param requireStable whether the client waits for offsets of open transactions (KIP-447) */
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(
+            RequestContext context, OffsetFetchRequestGroup request, boolean requireStable) {
         OffsetFetchResponseGroup response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
-        return offsets.committed(context, request.groupId()).handle((known, failure) -> {
+        return offsets.read(context, request.groupId()).handle((known, failure) -> {
             if (failure != null) {
                 return response.setErrorCode(KafkaErrors.ofGroup(failure));
             }
             if (request.topics() == null) { // all that there are
-                known.forEach(
-                        (topic, partitions) -> response.topics().add(found(topic, partitions.keySet(), partitions)));
+                known.committed()
+                        .forEach((topic, partitions) ->
+                                response.topics().add(found(topic, partitions.keySet(), known, requireStable)));
             } else {
                 request.topics()
                         .forEach(topic -> response.topics()
-                                .add(found(
-                                        topic.name(),
-                                        topic.partitionIndexes(),
-                                        known.getOrDefault(topic.name(), Map.of()))));
+                                .add(found(topic.name(), topic.partitionIndexes(), known, requireStable)));
             }
             return response;
         });
     }
 
     private static OffsetFetchResponseTopics found(
-            String topic, Collection<Integer> partitions, Map<Integer, GroupOffset> committed) {
+            String topic, Collection<Integer> partitions, GatewayOffsets.Offsets known, boolean requireStable) {
+        Map<Integer, GroupOffset> committed = known.committed().getOrDefault(topic, Map.of());
         return new OffsetFetchResponseTopics()
                 .setName(topic)
                 .setPartitions(partitions.stream()
-                        .map(one -> partition(one, committed.get(one)))
+                        .map(one -> requireStable && known.staged().containsEntry(topic, one)
+                                ? partition(one, null).setErrorCode(KafkaErrors.UNSTABLE_OFFSET_COMMIT)
+                                : partition(one, committed.get(one)))
                         .toList());
     }
 

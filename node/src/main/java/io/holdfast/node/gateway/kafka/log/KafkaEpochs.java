@@ -48,7 +48,7 @@ public final class KafkaEpochs {
         return GrpcFutures.all(lookups).thenApply(ok -> response);
     }
 
-    /** The end must include all committed records. A consumer takes an end before its position for lost records. */
+    /** The end must include all records, also those of open transactions. A consumer takes an end before its position for lost records. */
     private CompletableFuture<EpochEndOffset> end(
             RequestContext context, String topic, OffsetForLeaderPartition asked, EpochEndOffset answer) {
         TopicPartition partition = TopicPartition.newBuilder()
@@ -57,7 +57,7 @@ public final class KafkaEpochs {
                 .build();
         OffsetSearch search;
         try {
-            search = partitions.toSearch(context, partition);
+            search = partitions.toSearch(context, partition, true);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }

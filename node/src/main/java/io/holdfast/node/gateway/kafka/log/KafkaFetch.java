@@ -3,11 +3,10 @@ package io.holdfast.node.gateway.kafka.log;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.LedPartition;
 import io.holdfast.node.gateway.Place;
+import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.ReadResponse;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +19,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Reads records of partitions that this node leads. A fetch that finds nothing waits without a thread until one of its partitions
@@ -31,8 +27,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  */
 public final class KafkaFetch {
     private static final short TOPICS_HAVE_IDS = 13;
-    /** kafka-python 2.0 asks in an older version, and fails if a partition's only batch has no records. */
-    private static final short TAKES_EMPTY_BATCH = 5;
+    private static final byte READ_UNCOMMITTED = 0;
 
     private static final int RESPONSE_BYTES_MAX = 8 << 20;
     private static final int WAIT_MS_MAX = 30_000;
@@ -44,11 +39,19 @@ public final class KafkaFetch {
     private record Awaited(LedPartition partition, long offset) {}
 
     /** One pass over the partitions of a request. */
-    private record Round(RequestContext context, short version, AtomicInteger bytesLeft, List<Awaited> awaited) {
-        Round(RequestContext context, FetchRequestData request, short version) {
+    private record Round(
+            RequestContext context,
+            short version,
+            boolean uncommitted,
+            LogEnd end,
+            AtomicInteger bytesLeft,
+            List<Awaited> awaited) {
+        Round(RequestContext context, FetchRequestData request, short version, LogEnd end) {
             this(
                     context,
                     version,
+                    isUncommitted(request.isolationLevel()),
+                    end,
                     new AtomicInteger(Math.min(request.maxBytes(), RESPONSE_BYTES_MAX)),
                     new ArrayList<>());
         }
@@ -59,8 +62,13 @@ public final class KafkaFetch {
         this.ids = new KafkaTopicIds(gateway.catalog());
     }
 
-    public CompletableFuture<FetchResponseData> fetch(RequestContext context, FetchRequestData request, short version) {
-        Round round = new Round(context, request, version);
+    static boolean isUncommitted(byte isolationLevel) {
+        return isolationLevel == READ_UNCOMMITTED;
+    }
+
+    public CompletableFuture<FetchResponseData> fetch(
+            RequestContext context, FetchRequestData request, short version, ClientSoftware client) {
+        Round round = new Round(context, request, version, LogEnd.of(client));
         return read(round, request).thenCompose(first -> {
             boolean hasSomething = first.responses().stream()
                     .flatMap(topic -> topic.partitions().stream())
@@ -70,8 +78,8 @@ public final class KafkaFetch {
                             || request.minBytes() <= 0
                             || request.topics().isEmpty()
                     ? CompletableFuture.completedFuture(first)
-                    : untilReadable(round.awaited, request.maxWaitMs())
-                            .thenCompose(ok -> read(new Round(context, request, version), request));
+                    : untilReadable(round, request.maxWaitMs())
+                            .thenCompose(ok -> read(new Round(context, request, version, round.end), request));
         });
     }
 
@@ -79,11 +87,11 @@ public final class KafkaFetch {
         return partition.records() == null ? 0 : partition.records().sizeInBytes();
     }
 
-    private CompletableFuture<Void> untilReadable(List<Awaited> awaited, int waitMs) {
+    private CompletableFuture<Void> untilReadable(Round round, int waitMs) {
         CompletableFuture<Void> readable = new CompletableFuture<>();
         Runnable wake = () -> gateway.executor().execute(() -> readable.complete(null));
-        List<Runnable> stopWaiting = awaited.stream()
-                .map(one -> one.partition.whenReadable(one.offset, wake))
+        List<Runnable> stopWaiting = round.awaited.stream()
+                .map(one -> one.partition.whenReadable(one.offset, round.uncommitted, wake))
                 .toList();
         ScheduledFuture<?> timeout =
                 gateway.timer().schedule(wake, Math.min(waitMs, WAIT_MS_MAX), TimeUnit.MILLISECONDS);
@@ -126,23 +134,29 @@ public final class KafkaFetch {
                 return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH));
             }
             long offset = asked.fetchOffset();
-            if (round.bytesLeft.get() <= 0 || offset == partition.stableOffset()) {
+            if (round.bytesLeft.get() <= 0
+                    || offset == (round.uncommitted ? partition.highWatermark() : partition.stableOffset())) {
                 round.awaited.add(new Awaited(partition, offset));
-                return CompletableFuture.completedFuture(withOffsets(answer, partition));
+                return CompletableFuture.completedFuture(withOffsets(answer, partition, round.end));
             }
             int bytesMax = Math.max(1, Math.min(round.bytesLeft.get(), asked.partitionMaxBytes()));
             return partition
-                    .read(offset, bytesMax)
+                    .read(offset, bytesMax, round.uncommitted)
                     .thenApply(found -> {
                         round.bytesLeft.addAndGet(-found.getBatches().size());
-                        if (found.getBatches().isEmpty() && round.version < TAKES_EMPTY_BATCH) {
-                            asked.setFetchOffset(found.getNextOffset()); // the fetch waits for a record from there on
-                        } else {
-                            answer.setRecords(
-                                    AppendTimes.flagged(partition.topic().config(), records(offset, found)));
+                        long next = found.getNextOffset();
+                        if (!found.getBatches().isEmpty()) {
+                            answer.setRecords(AppendTimes.flagged(
+                                    partition.topic().config(),
+                                    MemoryRecords.readableRecords(
+                                            found.getBatches().asReadOnlyByteBuffer())));
+                        } else if (next > offset && round.end == LogEnd.BEHIND_GAP) {
+                            answer.setRecords(LogEnd.markerBefore(next));
+                        } else if (next > offset) {
+                            asked.setFetchOffset(next); // the fetch waits for a record from there on
                         }
                         round.awaited.add(new Awaited(partition, asked.fetchOffset()));
-                        return withOffsets(answer, partition);
+                        return withOffsets(answer, partition, round.end);
                     })
                     .exceptionally(failure -> answer.setErrorCode(KafkaErrors.ofRead(failure)));
         } catch (RuntimeException e) {
@@ -150,36 +164,11 @@ public final class KafkaFetch {
         }
     }
 
-    private static MemoryRecords records(long offset, ReadResponse found) {
-        return found.getBatches().isEmpty() && found.getNextOffset() > offset
-                ? nothing(offset, found.getNextOffset())
-                : MemoryRecords.readableRecords(found.getBatches().asReadOnlyByteBuffer());
-    }
-
-    private static PartitionData withOffsets(PartitionData answer, LedPartition partition) {
+    /** The list of aborted transactions stays empty, because their records are removed. */
+    private static PartitionData withOffsets(PartitionData answer, LedPartition partition, LogEnd end) {
         // The stable offset is read first, so that it is never above the high watermark.
-        return answer.setLastStableOffset(partition.stableOffset())
-                .setHighWatermark(partition.highWatermark())
+        return answer.setLastStableOffset(end.shown(partition.stableOffset(), partition::recordsEnd))
+                .setHighWatermark(end.shown(partition.highWatermark(), partition::recordsEnd))
                 .setLogStartOffset(partition.startOffset());
-    }
-
-    /** A batch without records. It takes a consumer past records that compaction has removed. */
-    private static MemoryRecords nothing(long from, long to) {
-        ByteBuffer batch = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
-        DefaultRecordBatch.writeEmptyHeader(
-                batch,
-                RecordBatch.CURRENT_MAGIC_VALUE,
-                RecordBatch.NO_PRODUCER_ID,
-                RecordBatch.NO_PRODUCER_EPOCH,
-                RecordBatch.NO_SEQUENCE,
-                from,
-                Math.min(to - 1, from + Integer.MAX_VALUE),
-                RecordBatch.NO_PARTITION_LEADER_EPOCH,
-                TimestampType.CREATE_TIME,
-                0,
-                false,
-                false);
-        batch.flip();
-        return MemoryRecords.readableRecords(batch);
     }
 }

@@ -5,6 +5,7 @@ import io.holdfast.node.gateway.LedPartitions;
 import io.holdfast.node.gateway.OffsetSearch;
 import io.holdfast.node.gateway.TimedOffset;
 import io.holdfast.node.gateway.TopicView;
+import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
@@ -30,17 +31,21 @@ public final class KafkaOffsetLookup {
 
     private final LedPartitions partitions;
 
+    /** What holds for all partitions of a request. */
+    private record Terms(short version, boolean uncommitted, LogEnd end, int searchCount) {}
+
     public KafkaOffsetLookup(LedPartitions partitions) {
         this.partitions = partitions;
     }
 
     public CompletableFuture<ListOffsetsResponseData> listOffsets(
-            RequestContext context, ListOffsetsRequestData request, short version) {
+            RequestContext context, ListOffsetsRequestData request, short version, ClientSoftware client) {
         int searchCount = (int) request.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(one -> isSearch(one.timestamp()))
                 .count();
-
+        Terms terms =
+                new Terms(version, KafkaFetch.isUncommitted(request.isolationLevel()), LogEnd.of(client), searchCount);
         Set<TopicPartition> named = new HashSet<>();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         List<CompletableFuture<Boolean>> lookups = new ArrayList<>();
@@ -54,7 +59,7 @@ public final class KafkaOffsetLookup {
                         .setPartition(one.partitionIndex())
                         .build();
                 CompletableFuture<ListOffsetsPartitionResponse> lookup = named.add(partition)
-                        ? answer(context, partition, one, version, searchCount)
+                        ? answer(context, partition, one, terms)
                         : CompletableFuture.failedFuture(Refusal.invalid("name each partition only once"));
                 lookups.add(lookup.exceptionally(failure ->
                                 new ListOffsetsPartitionResponse().setErrorCode(KafkaErrors.ofLookup(failure)))
@@ -69,33 +74,32 @@ public final class KafkaOffsetLookup {
     }
 
     private CompletableFuture<ListOffsetsPartitionResponse> answer(
-            RequestContext context,
-            TopicPartition partition,
-            ListOffsetsPartition asked,
-            short version,
-            int searchCount) {
+            RequestContext context, TopicPartition partition, ListOffsetsPartition asked, Terms terms) {
         OffsetSearch search;
         try {
-            search = partitions.toSearch(context, partition);
+            search = partitions.toSearch(context, partition, terms.uncommitted);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
-        int epoch = version < HAS_EPOCHS ? TopicView.NO_EPOCH : search.topic().leaderEpoch();
+        int epoch =
+                terms.version < HAS_EPOCHS ? TopicView.NO_EPOCH : search.topic().leaderEpoch();
         ListOffsetsPartitionResponse answer = new ListOffsetsPartitionResponse();
         if (KafkaEpochs.isAhead(asked.currentLeaderEpoch(), epoch)) {
             return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH));
         }
-        return find(search, asked.timestamp(), searchCount)
+        return find(search, asked.timestamp(), terms)
                 .thenApply(found -> answer.setOffset(found.offset())
                         .setTimestamp(found.timeMs())
                         .setLeaderEpoch(found.offset() < 0 ? TopicView.NO_EPOCH : epoch));
     }
 
-    private static CompletableFuture<TimedOffset> find(OffsetSearch search, long time, int searchCount) {
+    private static CompletableFuture<TimedOffset> find(OffsetSearch search, long time, Terms terms) {
         if (isSearch(time)) {
-            return time == LARGEST_TIME ? search.newest(searchCount) : search.firstFrom(time, searchCount);
+            return time == LARGEST_TIME ? search.newest(terms.searchCount) : search.firstFrom(time, terms.searchCount);
         }
-        return (time == EARLIEST ? search.start() : search.end())
+        return (time == EARLIEST
+                        ? search.start()
+                        : search.end().thenApply(end -> terms.end.shown(end, search::recordsEnd)))
                 .thenApply(offset -> new TimedOffset(offset, TimedOffset.NONE.timeMs()));
     }
 

@@ -4,11 +4,13 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.node.gateway.BatchStream;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.BatchStored;
+import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.Sequence;
@@ -54,7 +56,7 @@ public final class KafkaProduce {
     }
 
     /** Completes with null if the client wants no answer. */
-    public CompletableFuture<@Nullable ProduceResponseData> produce(ProduceRequestData request) {
+    public CompletableFuture<@Nullable ProduceResponseData> produce(ProduceRequestData request, TransactionCall call) {
         ProduceResponseData response = new ProduceResponseData();
         List<CompletableFuture<PartitionProduceResponse>> partitions = new ArrayList<>();
         batchesLeft = BATCHES_MAX;
@@ -62,12 +64,13 @@ public final class KafkaProduce {
             TopicProduceResponse answers = new TopicProduceResponse().setName(topic.name());
             response.responses().add(answers);
             for (PartitionProduceData partition : topic.partitionData()) {
-                partitions.add(store(topic.name(), partition).thenApply(stored -> {
-                    synchronized (answers) {
-                        answers.partitionResponses().add(stored);
-                    }
-                    return stored;
-                }));
+                partitions.add(store(topic.name(), partition, request.transactionalId(), call)
+                        .thenApply(stored -> {
+                            synchronized (answers) {
+                                answers.partitionResponses().add(stored);
+                            }
+                            return stored;
+                        }));
             }
         }
         return CompletableFuture.allOf(partitions.toArray(CompletableFuture[]::new))
@@ -82,7 +85,8 @@ public final class KafkaProduce {
                 });
     }
 
-    private CompletableFuture<PartitionProduceResponse> store(String topic, PartitionProduceData partition) {
+    private CompletableFuture<PartitionProduceResponse> store(
+            String topic, PartitionProduceData partition, @Nullable String transactionalId, TransactionCall call) {
         PartitionProduceResponse answer =
                 new PartitionProduceResponse().setIndex(partition.index()).setBaseOffset(-1);
         if (!(partition.records() instanceof MemoryRecords records)) {
@@ -105,15 +109,24 @@ public final class KafkaProduce {
             int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
             ByteBuffer batch = all.slice(all.position(), taken);
             all.position(all.position() + taken);
-            result = result.thenCombine(send(target, batch), (before, next) -> add(before, batch, next));
+            result = result.thenCombine(
+                    send(target, batch, transactionalId, call),
+                    (before, next) -> next.hasError()
+                            ? refused(before, batch, next.getError(), transactionalId == null ? null : call)
+                            : add(before, next.getStored()));
         }
         return result;
     }
 
-    private CompletableFuture<PublishStreamResponse> send(TopicPartition target, ByteBuffer batch) {
+    private CompletableFuture<PublishStreamResponse> send(
+            TopicPartition target, ByteBuffer batch, @Nullable String transactionalId, TransactionCall call) {
         PublishStreamRequest.Builder request =
                 PublishStreamRequest.newBuilder().setPartition(target).setBatch(UnsafeByteOperations.unsafeWrap(batch));
         Sequence sequence = batch.remaining() < RecordBatch.HEADER_BYTES ? null : sequences.of(target, batch);
+        if (sequence != null && transactionalId != null) {
+            request.setTransaction(
+                    call.transaction(transactionalId, sequence.getProducerId(), (short) sequence.getEpoch()));
+        }
         return sequence == null
                 ? stream().publish(request)
                 : pipelined.send(
@@ -130,15 +143,16 @@ public final class KafkaProduce {
         return stream;
     }
 
-    private static PartitionProduceResponse add(
-            PartitionProduceResponse before, ByteBuffer batch, PublishStreamResponse next) {
-        if (next.hasError()) {
-            boolean isTimestamp = BatchStream.refusesTimestamp(next.getError());
-            return before.setErrorCode(isTimestamp ? INVALID_TIMESTAMP : KafkaErrors.ofBatch(next.getError(), batch))
-                    .setErrorMessage(next.getError().getMessage())
-                    .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch
-        }
-        BatchStored stored = next.getStored();
+    /** @param call null outside of a transaction */
+    private static PartitionProduceResponse refused(
+            PartitionProduceResponse before, ByteBuffer batch, ItemError error, @Nullable TransactionCall call) {
+        short code = BatchStream.refusesTimestamp(error) ? INVALID_TIMESTAMP : KafkaErrors.ofBatch(error, batch);
+        return before.setErrorCode(call == null ? code : call.code(error, code))
+                .setErrorMessage(error.getMessage())
+                .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch
+    }
+
+    private static PartitionProduceResponse add(PartitionProduceResponse before, BatchStored stored) {
         return before.baseOffset() >= 0 || before.errorCode() != KafkaErrors.NONE
                 ? before
                 : before.setBaseOffset(

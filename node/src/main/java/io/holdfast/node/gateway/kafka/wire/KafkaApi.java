@@ -1,6 +1,8 @@
 package io.holdfast.node.gateway.kafka.wire;
 
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -22,9 +24,12 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -36,6 +41,7 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -49,6 +55,8 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -76,8 +84,13 @@ public enum KafkaApi {
     CREATE_TOPICS(19, 2, 7, 5, CreateTopicsRequestData::new),
     DELETE_TOPICS(20, 1, 6, 4, DeleteTopicsRequestData::new),
     DELETE_RECORDS(21, 0, 2, 2, DeleteRecordsRequestData::new),
-    INIT_PRODUCER_ID(22, 0, 4, 2, InitProducerIdRequestData::new),
+    INIT_PRODUCER_ID(22, 0, 5, 2, InitProducerIdRequestData::new),
     OFFSET_FOR_LEADER_EPOCH(23, 2, 4, 4, OffsetForLeaderEpochRequestData::new),
+    ADD_PARTITIONS_TO_TXN(24, 0, 3, 3, AddPartitionsToTxnRequestData::new),
+    ADD_OFFSETS_TO_TXN(25, 0, 4, 3, AddOffsetsToTxnRequestData::new),
+    END_TXN(26, 0, 5, 3, EndTxnRequestData::new),
+    WRITE_TXN_MARKERS(27, 1, 2, 1, WriteTxnMarkersRequestData::new),
+    TXN_OFFSET_COMMIT(28, 0, 5, 3, TxnOffsetCommitRequestData::new),
     DESCRIBE_ACLS(29, 1, 3, 2, DescribeAclsRequestData::new),
     CREATE_ACLS(30, 1, 3, 2, CreateAclsRequestData::new),
     DELETE_ACLS(31, 1, 3, 2, DeleteAclsRequestData::new),
@@ -95,6 +108,9 @@ public enum KafkaApi {
     DESCRIBE_USER_SCRAM_CREDENTIALS(50, 0, 0, 0, DescribeUserScramCredentialsRequestData::new),
     ALTER_USER_SCRAM_CREDENTIALS(51, 0, 0, 0, AlterUserScramCredentialsRequestData::new),
     DESCRIBE_CLUSTER(60, 0, 2, 0, DescribeClusterRequestData::new),
+    DESCRIBE_PRODUCERS(61, 0, 0, 0, DescribeProducersRequestData::new),
+    DESCRIBE_TRANSACTIONS(65, 0, 0, 0, DescribeTransactionsRequestData::new),
+    LIST_TRANSACTIONS(66, 0, 2, 0, ListTransactionsRequestData::new),
     CONSUMER_GROUP_HEARTBEAT(68, 0, 1, 0, ConsumerGroupHeartbeatRequestData::new),
     CONSUMER_GROUP_DESCRIBE(69, 0, 1, 0, ConsumerGroupDescribeRequestData::new),
     LIST_CONFIG_RESOURCES(74, 0, 1, 0, ListConfigResourcesRequestData::new),

@@ -10,6 +10,7 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
 import java.nio.ByteBuffer;
+import java.util.Map;
 
 /** Says refusals with Kafka's codes. */
 public final class KafkaErrors {
@@ -18,6 +19,7 @@ public final class KafkaErrors {
     public static final short LEADER_NOT_AVAILABLE = 5;
     public static final short NOT_LEADER_OR_FOLLOWER = 6;
     public static final short OFFSET_METADATA_TOO_LARGE = 12;
+    public static final short COORDINATOR_LOAD_IN_PROGRESS = 14;
     public static final short COORDINATOR_NOT_AVAILABLE = 15;
     public static final short NOT_COORDINATOR = 16;
     public static final short INVALID_TOPIC_EXCEPTION = 17;
@@ -37,8 +39,13 @@ public final class KafkaErrors {
     public static final short INVALID_REPLICATION_FACTOR = 38;
     public static final short INVALID_CONFIG = 40;
     public static final short INVALID_REQUEST = 42;
+    public static final short INVALID_PRODUCER_EPOCH = 47;
+    public static final short INVALID_TXN_STATE = 48;
+    public static final short INVALID_PRODUCER_ID_MAPPING = 49;
+    public static final short INVALID_TRANSACTION_TIMEOUT = 50;
     public static final short TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 53;
     public static final short SASL_AUTHENTICATION_FAILED = 58;
+    public static final short UNKNOWN_PRODUCER_ID = 59;
     public static final short NON_EMPTY_GROUP = 68;
     public static final short GROUP_ID_NOT_FOUND = 69;
     public static final short UNKNOWN_LEADER_EPOCH = 75;
@@ -46,13 +53,17 @@ public final class KafkaErrors {
     public static final short GROUP_MAX_SIZE_REACHED = 81;
     public static final short FENCED_INSTANCE_ID = 82;
     public static final short GROUP_SUBSCRIBED_TO_TOPIC = 86;
+    public static final short UNSTABLE_OFFSET_COMMIT = 88;
+    public static final short PRODUCER_FENCED = 90;
     public static final short RESOURCE_NOT_FOUND = 91;
     public static final short DUPLICATE_RESOURCE = 92;
     public static final short UNACCEPTABLE_CREDENTIAL = 93;
     public static final short UNKNOWN_TOPIC_ID = 100;
+    public static final short TRANSACTIONAL_ID_NOT_FOUND = 105;
     public static final short UNRELEASED_INSTANCE_ID = 111;
     public static final short STALE_MEMBER_EPOCH = 113;
     public static final short UNSUPPORTED_ENDPOINT_TYPE = 115;
+    public static final short TRANSACTION_ABORTABLE = 120;
     public static final short INVALID_RECORD_STATE = 121;
     public static final short SHARE_SESSION_NOT_FOUND = 122;
     public static final short INVALID_SHARE_SESSION_EPOCH = 123;
@@ -65,9 +76,7 @@ public final class KafkaErrors {
     private static final short NOT_ENOUGH_REPLICAS = 19;
     private static final short NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20;
     private static final short OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
-    private static final short INVALID_PRODUCER_EPOCH = 47;
     static final short KAFKA_STORAGE_ERROR = 56;
-    private static final short UNKNOWN_PRODUCER_ID = 59;
     private static final short INVALID_RECORD = 87;
 
     private static final int MESSAGE_CHARACTERS_MAX = 4_000;
@@ -150,6 +159,29 @@ public final class KafkaErrors {
         };
     }
 
+    /**
+     * For calls about transactions.
+     *
+     * @param temporary the code after which clients repeat this call
+     */
+    public static short ofCoordinator(Throwable failure, short temporary) {
+        short code = of(failure);
+        return switch (code) {
+            case TOPIC_AUTHORIZATION_FAILED -> ofDenied(Errors.refusal(failure).facts());
+            case UNKNOWN_TOPIC_OR_PARTITION, INVALID_REQUEST, UNKNOWN_SERVER_ERROR -> code;
+            default -> temporary;
+        };
+    }
+
+    /** For a call about a transaction that needs several permissions. */
+    public static short ofDenied(Map<String, String> facts) {
+        return switch (facts.getOrDefault("resource_type", "")) {
+            case "TOPIC" -> TOPIC_AUTHORIZATION_FAILED;
+            case "GROUP" -> GROUP_AUTHORIZATION_FAILED;
+            default -> TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        };
+    }
+
     /** For a batch that was refused. A producer sends it again if it was damaged on the way, and not if it is invalid. */
     public static short ofBatch(ItemError error, ByteBuffer batch) {
         short code = of(error.getReason(), error.getOutcome());
@@ -179,6 +211,8 @@ public final class KafkaErrors {
             case ERROR_REASON_SEQUENCE_GAP -> OUT_OF_ORDER_SEQUENCE_NUMBER;
             case ERROR_REASON_UNKNOWN_PRODUCER -> UNKNOWN_PRODUCER_ID;
             case ERROR_REASON_PRODUCER_FENCED -> INVALID_PRODUCER_EPOCH;
+            case ERROR_REASON_TRANSACTION_EXPIRED, ERROR_REASON_TRANSACTION_NOT_OPEN -> INVALID_TXN_STATE;
+            case ERROR_REASON_TRANSACTION_NOT_FOUND -> INVALID_PRODUCER_ID_MAPPING;
             case ERROR_REASON_RECORD_TOO_LARGE -> MESSAGE_TOO_LARGE;
             case ERROR_REASON_INVALID_BATCH -> INVALID_RECORD;
             case ERROR_REASON_INVALID_REQUEST -> INVALID_REQUEST;

@@ -86,7 +86,11 @@ class KafkaPermissionsTest {
                         "GROUP DESCRIBE: DESCRIBE",
                         "CLUSTER ALL: ALTER DESCRIBE OPERATE",
                         "CLUSTER ALTER: ALTER",
-                        "CLUSTER DESCRIBE: DESCRIBE");
+                        "CLUSTER DESCRIBE: DESCRIBE",
+                        "TRANSACTIONAL_ID ALL: ALTER DESCRIBE PUBLISH",
+                        "TRANSACTIONAL_ID WRITE: PUBLISH",
+                        "TRANSACTIONAL_ID ALTER: ALTER",
+                        "TRANSACTIONAL_ID DESCRIBE: DESCRIBE");
     }
 
     @ParameterizedTest

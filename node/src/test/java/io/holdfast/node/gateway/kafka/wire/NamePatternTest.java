@@ -1,4 +1,4 @@
-package io.holdfast.node.gateway.kafka.group;
+package io.holdfast.node.gateway.kafka.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.consensus.Refusal;
 import org.junit.jupiter.api.Test;
 
-class KafkaTopicPatternTest {
+class NamePatternTest {
     @Test
     void shouldMatchWholeNames() {
-        KafkaTopicPattern pattern = new KafkaTopicPattern("orders-(eu|us)[0-9]*");
+        NamePattern pattern = new NamePattern("orders-(eu|us)[0-9]*");
         assertThat(pattern.matches("orders-eu12")).isTrue();
         assertThat(pattern.matches("old-orders-eu")).isFalse();
     }
@@ -17,13 +17,13 @@ class KafkaTopicPatternTest {
     /** Such expressions take years with a plain matcher. */
     @Test
     void shouldGiveUpOnAnExpressionThatTakesTooLong() {
-        KafkaTopicPattern pattern = new KafkaTopicPattern("(.*)(.*)(.*)(.*)(.*)\\1b");
+        NamePattern pattern = new NamePattern("(.*)(.*)(.*)(.*)(.*)\\1b");
         assertThatThrownBy(() -> pattern.matches("a".repeat(249))).isInstanceOf(Refusal.class);
     }
 
     @Test
     void shouldRefuseWhatIsNoExpression() {
-        assertThatThrownBy(() -> new KafkaTopicPattern("(")).isInstanceOf(Refusal.class);
-        assertThatThrownBy(() -> new KafkaTopicPattern("a".repeat(5_000))).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> new NamePattern("(")).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> new NamePattern("a".repeat(5_000))).isInstanceOf(Refusal.class);
     }
 }

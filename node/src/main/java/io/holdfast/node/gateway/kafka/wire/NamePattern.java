@@ -1,4 +1,4 @@
-package io.holdfast.node.gateway.kafka.group;
+package io.holdfast.node.gateway.kafka.wire;
 
 import io.holdfast.consensus.Refusal;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/** A regular expression for names of topics, from a client. Matching takes a bounded time, whatever the expression is. */
-final class KafkaTopicPattern {
+/** A regular expression for names, from a client. Matching takes a bounded time, whatever the expression is. */
+public final class NamePattern {
     private static final int CHARACTERS_MAX = 1_000;
     /** Far more than an expression takes that does not backtrack without end. */
     private static final int STEPS_MAX = 200_000;
@@ -15,7 +15,7 @@ final class KafkaTopicPattern {
     private final Pattern pattern;
 
     /** @throws Refusal if the expression is not valid */
-    KafkaTopicPattern(String expression) {
+    public NamePattern(String expression) {
         if (expression.length() > CHARACTERS_MAX) {
             throw Refusal.invalid("use a regular expression of at most " + CHARACTERS_MAX + " characters");
         }
@@ -27,9 +27,9 @@ final class KafkaTopicPattern {
     }
 
     /** What is wrong with an expression; null if it is valid. */
-    static @Nullable String problem(String expression) {
+    public static @Nullable String problem(String expression) {
         try {
-            new KafkaTopicPattern(expression);
+            new NamePattern(expression);
             return null;
         } catch (Refusal e) {
             return e.message();
@@ -37,9 +37,9 @@ final class KafkaTopicPattern {
     }
 
     /** @throws Refusal if the expression takes too long */
-    boolean matches(String topic) {
+    public boolean matches(String name) {
         try {
-            return pattern.matcher(new Counted(topic, 0, topic.length(), new AtomicInteger()))
+            return pattern.matcher(new Counted(name, 0, name.length(), new AtomicInteger()))
                     .matches();
         } catch (StackOverflowError e) {
             throw tooComplex();
@@ -47,7 +47,7 @@ final class KafkaTopicPattern {
     }
 
     private static Refusal tooComplex() {
-        return Refusal.invalid("simplify the regular expression: it takes too long to match a topic");
+        return Refusal.invalid("simplify the regular expression: it takes too long to match a name");
     }
 
     /** A text that counts how often its characters are read. */
