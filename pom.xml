@@ -72,6 +72,8 @@
     <test.groups.long>slow,ci</test.groups.long>
     <test.groups.special>tool,docker</test.groups.special>
     <test.groups.excluded>${test.groups.long},${test.groups.special}</test.groups.excluded>
+    <!-- What the tests of all modules have. -->
+    <test.shared>${maven.multiModuleProjectDirectory}/src/test</test.shared>
     <!-- Which scenarios of chaos-tests run, and for how long each. -->
     <chaos.scenarios>smoke</chaos.scenarios>
     <chaos.minutes>0.1</chaos.minutes>
@@ -188,6 +190,10 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource><directory>src/test/resources</directory></testResource>
+      <testResource><directory>${test.shared}/resources</directory></testResource>
+    </testResources>
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
@@ -233,6 +239,10 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
+                <compileSourceRoots>
+                  <root>${project.basedir}/src/test/java</root>
+                  <root>${test.shared}/java</root>
+                </compileSourceRoots>
                 <!-- Error Prone would double the time. -Plint analyzes tests. -->
                 <compilerArgs combine.self="override"><arg>-XDstringConcat=inline</arg></compilerArgs>
               </configuration>
@@ -314,6 +324,7 @@
       <activation><property><name>!launcher</name></property></activation>
       <dependencies>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>

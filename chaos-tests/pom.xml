@@ -25,6 +25,22 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- This is the last module with tests. ProcessorTimes writes the files. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <executions><execution>
+          <id>costly-tests</id><phase>post-integration-test</phase><goals><goal>run</goal></goals>
+          <configuration>
+            <skip>${skipTests}</skip>
+            <target>
+              <concat taskname="costly">
+                <fileset dir="${project.basedir}/.." includes="*/target/processor-time/*"/>
+                <filterchain><sortfilter reverse="true"/><headfilter lines="30"/></filterchain>
+              </concat>
+            </target>
+          </configuration>
+        </execution></executions>
+      </plugin>
     </plugins>
   </build>
 
