@@ -42,10 +42,6 @@ public final class GroupAccess {
         access.check(context, call, Need.group(Action.ACTION_CONSUME, group));
     }
 
-    public boolean permitsMember(RequestContext context, String call, String group) {
-        return access.permits(context, call, Need.group(Action.ACTION_CONSUME, group));
-    }
-
     /** @throws Refusal if the caller may not be a member of a group with this subscription */
     void checkSubscription(RequestContext context, String group, List<String> topics) {
         checkMember(context, "Heartbeat", group);
@@ -59,31 +55,13 @@ public final class GroupAccess {
         access.check(context, "DescribeConsumerGroup", Need.group(Action.ACTION_DESCRIBE, group));
     }
 
-    public boolean permitsDescribe(RequestContext context, String call, String group) {
-        return access.permits(context, call, Need.group(Action.ACTION_DESCRIBE, group));
-    }
-
     /** @throws Refusal if the caller may not delete a group's offsets */
     public void checkDeleteOffsets(RequestContext context, String group) {
         access.check(context, "OffsetDelete", Need.group(Action.ACTION_ALTER, group));
     }
 
-    /** Whether the caller may subscribe to a topic, and set or delete offsets in it. */
-    public boolean permitsRead(RequestContext context, String call, String topic) {
-        return access.permits(context, call, read(topic));
-    }
-
-    /** Whether the caller may ask for the position of a group in a topic. */
-    public boolean permitsPosition(RequestContext context, String call, String topic) {
-        return access.permits(context, call, Need.topic(Action.ACTION_DESCRIBE, topic));
-    }
-
     public boolean maySeeGroup(RequestContext context, String group) {
         return access.may(context.principal(), Need.group(Action.ACTION_DESCRIBE, group));
-    }
-
-    public boolean maySeeTopic(RequestContext context, String topic) {
-        return access.may(context.principal(), Need.topic(Action.ACTION_DESCRIBE, topic));
     }
 
     public boolean mayRead(RequestContext context, String topic) {

@@ -13,7 +13,6 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class GatewayContext {
     private final NodeContext node;
-
     private final GatewayOperations operations;
     private final Catalog catalog;
     private final LedPartitions partitions;
@@ -25,7 +24,6 @@ public final class GatewayContext {
 
     public GatewayContext(NodeContext node, GatewayOperations operations, ConsumerGroupServices consumerGroups) {
         this.node = node;
-
         this.operations = operations;
         this.catalog = new Catalog(node);
         this.partitions = new LedPartitions(node, operations);

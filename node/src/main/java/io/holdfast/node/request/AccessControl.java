@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which requests a principal is permitted to make, from the users and permissions that this node knows. Nodes have all permissions.
  * A node without connection to the others uses the last permissions it received. Any thread.
  *
- * <p>Only {@link #check} and {@link #permits} decide about a request. They write the audit log themselves, so no protocol can forget it.
+ * <p>Only {@link #check} decides about a request. It writes the audit log itself, so no protocol can forget it.
  * {@link #may} and {@link #maySee} only choose what a response shows.
  */
 public final class AccessControl {
@@ -67,16 +67,6 @@ public final class AccessControl {
     /** See {@link #check(RequestContext, String, List)}. */
     public void check(RequestContext context, String call, Need need) {
         check(context, call, List.of(need));
-    }
-
-    /** As {@link #check(RequestContext, String, List)}, for protocols that answer a refusal with a code only. */
-    public boolean permits(RequestContext context, String call, Need need) {
-        try {
-            check(context, call, need);
-            return true;
-        } catch (Refusal refusal) {
-            return false;
-        }
     }
 
     private void require(Principal principal, Need need) {

@@ -106,8 +106,8 @@ class AccessControlTest {
         access.check(from(ANNA), "GetTopic", Need.topic(Action.ACTION_DESCRIBE, "orders"));
         access.check(from(ANNA), "TrimTopic", delete);
         access.check(from(ANNA).auditedFor(List.of(delete)), "TrimTopic", delete);
-        assertThat(access.permits(from(ANNA).auditedFor(List.of(consume)), "Read", consume))
-                .isFalse();
+        assertThatThrownBy(() -> access.check(from(ANNA).auditedFor(List.of(consume)), "Read", consume))
+                .isInstanceOf(Refusal.class);
 
         assertThat(audited).containsExactly("TrimTopic permitted", "Read refused");
     }
