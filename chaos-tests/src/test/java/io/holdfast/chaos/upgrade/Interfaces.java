@@ -148,7 +148,9 @@ final class Interfaces {
                 HttpResponse<InputStream> answer = send(http, node, route);
                 answer.body().close();
                 if (answer.statusCode() != 404 && answer.statusCode() != 405) {
-                    lines.add(route);
+                    // The type tells the route from the console's page, which answers for unknown paths.
+                    String type = answer.headers().firstValue("Content-Type").orElse("nothing");
+                    lines.add(route + " answers with " + type.replaceFirst(";.*", ""));
                 }
             }
         }
