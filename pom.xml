@@ -55,6 +55,9 @@
     <!-- The checks that only warn take half of the compiler's time. -Plint runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.errors>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.errors>
+    <errorprone.plugin>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:FutureReturnValueIgnored:OFF</errorprone.plugin>
+    <!-- The compiler's argument for Error Prone on tests. The profiles lint and lint-new set it. -->
+    <errorprone.tests></errorprone.tests>
     <!-- Failsafe has a property of its own. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -228,7 +231,7 @@
               <arg>-Xlint:cast,deprecation,divzero,empty,fallthrough,finally,overrides,rawtypes,unchecked,varargs</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.errors} -Xep:FutureReturnValueIgnored:OFF</arg>
+              <arg>${errorprone.plugin} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.errors}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -244,7 +247,12 @@
                   <root>${test.shared}/java</root>
                 </compileSourceRoots>
                 <!-- Error Prone would double the time. -Plint analyzes tests. -->
-                <compilerArgs combine.self="override"><arg>-XDstringConcat=inline</arg></compilerArgs>
+                <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>${errorprone.tests}</arg>
+                </compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -397,43 +405,18 @@
     <!-- The checks of Error Prone that only warn, and all its checks of tests. -->
     <profile>
       <id>lint</id>
-      <properties><errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings></properties>
-      <build><pluginManagement><plugins>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-          <executions><execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:NullAway:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
-              </compilerArgs>
-            </configuration>
-          </execution></executions>
-        </plugin>
-      </plugins></pluginManagement></build>
+      <properties>
+        <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
+        <errorprone.tests>${errorprone.plugin} -Xep:NullAway:OFF</errorprone.tests>
+      </properties>
     </profile>
     <!-- Error Prone for the test classes that .ci/run names, as alternatives of a regular expression. -->
     <profile>
       <id>lint-new</id>
       <activation><property><name>env.LINTED_TESTS</name></property></activation>
-      <build><pluginManagement><plugins>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-          <executions><execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-XDstringConcat=inline</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:NullAway:OFF ${errorprone.errors} -XepExcludedPaths:(?!.*/(${env.LINTED_TESTS})[.]java$).*</arg>
-              </compilerArgs>
-            </configuration>
-          </execution></executions>
-        </plugin>
-      </plugins></pluginManagement></build>
+      <properties>
+        <errorprone.tests>${errorprone.plugin} -Xep:NullAway:OFF ${errorprone.errors} -XepExcludedPaths:(?!.*/(${env.LINTED_TESTS})[.]java$).*</errorprone.tests>
+      </properties>
     </profile>
     <!-- Also the tests with the tag ci. chaos-tests has a profile of this name too. -->
     <profile>
