@@ -24,6 +24,8 @@ import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.Topic;
+import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +80,29 @@ class SecuredClusterIT extends HealthyCluster {
     private static @Nullable ReceivedRecord first(HoldfastClient by, String topic) {
         try (Reader reader = by.newReader(ReaderSettings.of(topic))) {
             return reader.poll(Duration.ofSeconds(60));
+        }
+    }
+
+    @Test
+    void shouldAskForPermissionsOnTransactionalIds(@TempDir Path folder) throws IOException {
+        client.topics().create("ledger", 1, 3);
+        client.security().createUser("clerk", PASSWORD, List.of());
+        grant("clerk", Action.PUBLISH, ResourceType.TOPIC, "ledger");
+        grant("clerk", Action.PUBLISH, ResourceType.PRODUCER, "clerk-*");
+        client.newTransactionalProducer("auditor").close();
+        try (HoldfastClient clerk = cluster.connect(authorityOnly(folder), Credentials.password("clerk", PASSWORD));
+                Producer producer = clerk.newTransactionalProducer("clerk-1")) {
+            Transaction transaction = producer.beginTransaction();
+            transaction.send(ProducerRecord.of("ledger", null, new byte[1]));
+            transaction.commit();
+
+            RunningCluster.await("the record", RunningCluster.PATIENCE, () -> first(client, "ledger") != null);
+            assertThat(clerk.transactions().list())
+                    .extracting(TransactionStatus::id)
+                    .containsExactly("clerk-1");
+            assertRefused(ErrorReason.PERMISSION_DENIED, () -> clerk.newTransactionalProducer("auditor"));
+            assertRefused(
+                    ErrorReason.PERMISSION_DENIED, () -> clerk.transactions().abort("clerk-1"));
         }
     }
 
