@@ -10,6 +10,8 @@
     <buf.version>1.61.0</buf.version>
     <!-- Platforms that the profiles below do not name build without these checks. -->
     <buf.skip>true</buf.skip>
+    <!-- The compiler of this module has no Error Prone, whatever profile is on. -->
+    <errorprone.tests></errorprone.tests>
   </properties>
 
   <dependencies>
