@@ -35,11 +35,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Transactions of the Java client, with three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("both-engines")
 class TransactionClientIT {
     private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -52,11 +52,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Queue groups and consumer groups in transactions. Each test has a topic with one partition, and a group of the same name. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("both-engines")
 class TransactionGroupsIT {
     /** Longer than any test, so that only the test ends a transaction. */
     private static final Duration LONG = Duration.ofMinutes(15);

@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Transactions of Kafka's Java clients. Each test has a name for its topic, its group and its transactional id. */
+@Tag("both-engines")
 class TransactionKafkaIT extends KafkaCluster {
     private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
     private static final Map<String, Object> UNCOMMITTED = Map.of("isolation.level", "read_uncommitted");
