@@ -20,6 +20,7 @@ public final class ClientSocket {
     private final UserConnections.Connection counted;
     private final RequestMemory memory;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile String address = "";
     /** On the event loop. */
     private RequestMemory.@Nullable Request held;
 
@@ -39,9 +40,10 @@ public final class ClientSocket {
 
     /** The address of the client, without its port. */
     public String address() {
-        return channel.remoteAddress() instanceof InetSocketAddress from
-                ? InetAddresses.toUriString(from.getAddress())
-                : "";
+        if (address.isEmpty() && channel.remoteAddress() instanceof InetSocketAddress from) {
+            address = InetAddresses.toUriString(from.getAddress());
+        }
+        return address;
     }
 
     /** Null if the connection is not encrypted. */

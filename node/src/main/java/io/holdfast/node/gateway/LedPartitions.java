@@ -149,21 +149,8 @@ public final class LedPartitions {
                 });
     }
 
-    /**
-     * The sequence that a partition expects from a producer. It is 0 if the partition does not know the producer in this epoch, and if a batch
-     * of the caller would be refused anyway.
-     */
-    public long nextSequence(RequestContext context, TopicPartition partition, long producerId, int epoch) {
-        if (!access.may(context.principal(), Need.topic(Action.ACTION_PUBLISH, partition.getTopic()))) {
-            return 0;
-        }
-        try {
-            PartitionReplica replica = state.replica(state.group(partition));
-            return replica == null
-                    ? 0
-                    : replica.component(ReplicaProducers.class).nextSequence(producerId, epoch);
-        } catch (Refusal e) {
-            return 0;
-        }
+    /** For the batches of one connection. */
+    public BatchTargets newTargets() {
+        return new BatchTargets(state, access);
     }
 }

@@ -166,7 +166,7 @@ final class KafkaCalls {
         ClientSoftware client = new ClientSoftware(from.software(), request.clientId());
         TransactionCall call = new TransactionCall(request.api(), version, client);
         return switch (request.api()) {
-            case PRODUCE -> from.produce().produce((ProduceRequestData) request.body(), call);
+            case PRODUCE -> from.produce().produce(from.context(), (ProduceRequestData) request.body(), call);
             case FETCH -> fetches.fetch(from.context(), (FetchRequestData) request.body(), version, client);
             case LIST_OFFSETS ->
                 lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body(), version, client);

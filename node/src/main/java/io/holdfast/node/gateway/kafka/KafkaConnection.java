@@ -46,7 +46,7 @@ final class KafkaConnection implements GatewayConnection.Protocol {
         this.calls = calls;
         this.order = new RequestOrder(connection.inOrder(), connection.socket().closed());
         this.sasl = new KafkaSasl(connection.login());
-        this.produce = new KafkaProduce(gateway, this::context);
+        this.produce = new KafkaProduce(gateway);
     }
 
     /** Who sends requests over this connection, and from where. */

@@ -1,5 +1,7 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import io.holdfast.node.gateway.BatchTargets;
+import java.util.Objects;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.node.gateway.BatchStream;
 import io.holdfast.node.gateway.GatewayContext;
@@ -19,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -40,23 +41,32 @@ public final class KafkaProduce {
     private static final short INVALID_TIMESTAMP = 32;
 
     private final GatewayOperations operations;
-    private final Supplier<RequestContext> context;
     private final KafkaSequences sequences;
     private final PipelinedBatches pipelined;
     private @Nullable BatchStream stream;
     /** How many more batches the current request may have. */
     private int batchesLeft;
 
-    public KafkaProduce(GatewayContext gateway, Supplier<RequestContext> context) {
+    /** Of the current request. */
+    private @Nullable RequestContext context;
+
+    public KafkaProduce(GatewayContext gateway) {
+        BatchTargets targets = gateway.partitions().newTargets();
         this.operations = gateway.operations();
-        this.context = context;
-        this.sequences = new KafkaSequences((partition, producerId, epoch) ->
-                gateway.partitions().nextSequence(context.get(), partition, producerId, epoch));
-        this.pipelined = PipelinedBatches.of(gateway.catalog(), context);
+        this.sequences = new KafkaSequences(
+                (partition, producerId, epoch) -> targets.nextSequence(context(), partition, producerId, epoch));
+        this.pipelined = PipelinedBatches.of(
+                gateway.catalog(), partition -> targets.hasOneReplica(context(), partition.getTopic()));
+    }
+
+    private RequestContext context() {
+        return Objects.requireNonNull(context);
     }
 
     /** Completes with null if the client wants no answer. */
-    public CompletableFuture<@Nullable ProduceResponseData> produce(ProduceRequestData request, TransactionCall call) {
+    public CompletableFuture<@Nullable ProduceResponseData> produce(
+            RequestContext context, ProduceRequestData request, TransactionCall call) {
+        this.context = context;
         ProduceResponseData response = new ProduceResponseData();
         List<CompletableFuture<PartitionProduceResponse>> partitions = new ArrayList<>();
         batchesLeft = BATCHES_MAX;
@@ -138,7 +148,7 @@ public final class KafkaProduce {
 
     private BatchStream stream() {
         if (stream == null) {
-            stream = new BatchStream(operations, context.get().withSmallWindow());
+            stream = new BatchStream(operations, context().withSmallWindow());
         }
         return stream;
     }

@@ -1,10 +1,9 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import java.util.function.Predicate;
 import com.google.common.hash.Hashing;
 import io.holdfast.node.gateway.Catalog;
-import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishStreamResponse;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The batches that idempotent producers send over one connection without waiting for results. Consecutive batches of a partition are a run.
@@ -58,7 +56,7 @@ final class PipelinedBatches {
         this.partitions = partitions;
     }
 
-    static PipelinedBatches of(Catalog catalog, Supplier<RequestContext> context) {
+    static PipelinedBatches of(Catalog catalog, Predicate<TopicPartition> hasOneReplica) {
         return new PipelinedBatches(new Partitions() {
             @Override
             public boolean resumeProducers() {
@@ -67,8 +65,7 @@ final class PipelinedBatches {
 
             @Override
             public boolean hasOneReplica(TopicPartition partition) {
-                TopicView topic = catalog.find(context.get(), partition.getTopic());
-                return topic != null && topic.replicas() == 1;
+                return hasOneReplica.test(partition);
             }
         });
     }
