@@ -3,6 +3,7 @@ package io.holdfast.node.gateway;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.gateway.ReadAhead.Position;
+import io.holdfast.node.log.Isolation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.ReadConsistency;
@@ -59,6 +60,15 @@ public final class LedPartition {
         return replica.stableOffset();
     }
 
+    /**
+     * The first offset that a reader cannot read yet.
+     *
+     * @param uncommitted whether the reader takes records of open transactions
+     */
+    public long end(boolean uncommitted) {
+        return Isolation.of(uncommitted).end(replica);
+    }
+
     /** The offset after the last record that exists below an offset. Aborted records do not exist. */
     public long recordsEnd(long before) {
         return replica.log().recordsEnd(before);
@@ -71,7 +81,7 @@ public final class LedPartition {
      * @return ends the wait
      */
     public Runnable whenReadable(long offset, boolean uncommitted, Runnable wake) {
-        return uncommitted ? replica.whenAppended(offset, wake) : replica.whenReadable(offset, wake);
+        return Isolation.of(uncommitted).whenReadable(replica, offset, wake);
     }
 
     /**

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.node.log.Isolation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Start;
@@ -80,7 +81,7 @@ public final class OffsetSearch {
                         .build())
                 .thenApplyAsync(
                         from -> times.firstFrom(
-                                timeMs, from, uncommitted ? replica.highWatermark() : replica.stableOffset()),
+                                timeMs, from, Isolation.of(uncommitted).end(replica)),
                         searches);
     }
 

@@ -3,21 +3,21 @@ package io.holdfast.node.log;
 import io.holdfast.consensus.partition.PartitionReplica;
 
 /** Whether a reader gets the records of open transactions, and so where the log ends for it. No reader gets aborted records. */
-enum Isolation {
+public enum Isolation {
     COMMITTED,
     UNCOMMITTED;
 
-    static Isolation of(boolean isUncommitted) {
+    public static Isolation of(boolean isUncommitted) {
         return isUncommitted ? UNCOMMITTED : COMMITTED;
     }
 
     /** The first offset that the reader cannot read yet. */
-    long end(PartitionReplica replica) {
+    public long end(PartitionReplica replica) {
         return this == COMMITTED ? replica.stableOffset() : replica.highWatermark();
     }
 
     /** See {@link PartitionReplica#whenReadable}. */
-    Runnable whenReadable(PartitionReplica replica, long offset, Runnable wake) {
+    public Runnable whenReadable(PartitionReplica replica, long offset, Runnable wake) {
         return this == COMMITTED ? replica.whenReadable(offset, wake) : replica.whenAppended(offset, wake);
     }
 }

@@ -149,16 +149,6 @@ public final class AccessGuard {
         return context.auditedFor(needs);
     }
 
-    /**
-     * Checks the permissions for a request that no call of the API stands for.
-     *
-     * @param call its name, for the audit log
-     * @throws Refusal if the caller lacks a permission
-     */
-    public void check(RequestContext context, String call, List<Need> needs) {
-        access.check(context, call, needs);
-    }
-
     private <Q, R> ApiService.Streaming<Q, R> guarded(ApiService.Streaming<Q, R> one) {
         AccessTable.Rule<Q> rule = table.rule(one.method());
         StreamOperation<Q, R> operation = one.operation();

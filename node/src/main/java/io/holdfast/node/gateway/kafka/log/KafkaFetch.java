@@ -134,8 +134,7 @@ public final class KafkaFetch {
                 return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.UNKNOWN_LEADER_EPOCH));
             }
             long offset = asked.fetchOffset();
-            if (round.bytesLeft.get() <= 0
-                    || offset == (round.uncommitted ? partition.highWatermark() : partition.stableOffset())) {
+            if (round.bytesLeft.get() <= 0 || offset == partition.end(round.uncommitted)) {
                 round.awaited.add(new Awaited(partition, offset));
                 return CompletableFuture.completedFuture(withOffsets(answer, partition, round.end));
             }

@@ -1,9 +1,8 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.node.gateway.BatchTargets;
-import java.util.Objects;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.node.gateway.BatchStream;
+import io.holdfast.node.gateway.BatchTargets;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
@@ -20,6 +19,7 @@ import io.holdfast.v1.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;

@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import java.util.function.Predicate;
 import com.google.common.hash.Hashing;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The batches that idempotent producers send over one connection without waiting for results. Consecutive batches of a partition are a run.
