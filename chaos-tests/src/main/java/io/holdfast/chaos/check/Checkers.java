@@ -26,7 +26,8 @@ public final class Checkers {
                 new ScheduleChecker(),
                 new RegisterChecker(),
                 new ListAppendChecker(),
-                new TableChecker());
+                new TableChecker(),
+ new TransactionChecker());
         Map<String, Checker> byOperation = new HashMap<>();
         for (Checker checker : all) {
             checker.operations().forEach(f -> byOperation.put(f, checker));

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.scenario;
 
+import io.holdfast.chaos.workload.TransactionWorkload;
 import io.holdfast.chaos.check.Checkers;
 import io.holdfast.chaos.check.Verdict;
 import io.holdfast.chaos.environment.Ability;
@@ -92,6 +93,7 @@ public final class Runner {
                 new ScheduleWorkload(environment, folder, began, seed, clocksAreRight),
                 new ListWorkload(environment, folder, began, seed),
                 new TableWorkload(environment, folder, began, seed, clocksAreRight),
+                new TransactionWorkload(environment, folder, began, seed),
                 new RegisterWorkload(environment, folder, began, seed)));
         for (Workload.Maker more : scenario.more()) {
             workloads.add(more.make(environment, folder, began, seed));

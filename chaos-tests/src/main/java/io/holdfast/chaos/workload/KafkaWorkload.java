@@ -67,7 +67,7 @@ public final class KafkaWorkload extends Workload {
         return new KafkaWorkload("kafka-user", true, environment, folder, beganNanos, seed);
     }
 
-    private static Map<String, Object> connection(Environment environment, @Nullable KafkaUser user)
+    static Map<String, Object> connection(Environment environment, @Nullable KafkaUser user)
             throws IOException {
         Map<String, Object> settings = new HashMap<>();
         settings.put(

@@ -39,6 +39,11 @@ final class Told {
         return invoke(process, f, value).ok(process, f, value);
     }
 
+    /** An operation of the final reads at a node. */
+    Told atLast(long process, String node, Type result, String f, @Nullable Object value) {
+        return add(Type.INVOKE, process, f, null, node).add(result, process, f, value, node);
+    }
+
     Told after(long milliseconds) {
         time += milliseconds * MILLISECOND;
         return this;
