@@ -126,8 +126,12 @@ class KafkaVersionsIT extends HealthyCluster {
             for (int version = 1; version <= KafkaApi.OFFSET_FETCH.newest; version++) {
                 assertThat(KafkaSchemas.errors(call(monitor, KafkaApi.OFFSET_FETCH, version, Map.of())))
                         .as("version %d", version)
-                        .isEmpty();
+                        .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             }
+            client.security()
+                    .grant(List.of(new Permission("monitor", Action.DESCRIBE, Permission.ResourceType.TOPIC, TOPIC)));
+            assertThat(KafkaSchemas.errors(call(monitor, KafkaApi.OFFSET_FETCH, 2, Map.of())))
+                    .isEmpty();
         }
     }
 

@@ -128,7 +128,11 @@ class GatewaysIT {
             assertThat(row.stored().apply(scene)).isEqualTo(before);
 
             client.security().grant(needed);
-
+            if (protocol == Protocol.KAFKA
+                    && row.call().equals("DescribeConsumerGroup")) { // Kafka's request also names the topic
+                client.security()
+                        .grant(List.of(new Permission(login.user(), Action.DESCRIBE, ResourceType.TOPIC, scene.name)));
+            }
             assertThat(row.run().apply(gateway, scene)).isEqualTo(row.result());
             String allowed = row.needs().stream()
                     .map(need -> '"' + need.text(scene.name) + '"')

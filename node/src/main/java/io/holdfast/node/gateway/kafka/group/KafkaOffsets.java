@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import io.holdfast.node.gateway.Catalog;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayGroups;
@@ -42,6 +43,7 @@ public final class KafkaOffsets {
     /** Before this version, a response has no error of its own: only its partitions have. */
     private static final short ERROR_OF_GROUP = 2;
 
+    private final Catalog catalog;
     private final GatewayOffsets offsets;
     private final GatewayGroups coordinated;
     private final KafkaGroups groups;
@@ -49,6 +51,7 @@ public final class KafkaOffsets {
     private final OrderedRounds<Map<Place, Short>> commits;
 
     public KafkaOffsets(GatewayContext gateway, KafkaGroups groups, KafkaMembers members) {
+        this.catalog = gateway.catalog();
         this.offsets = gateway.offsets();
         this.coordinated = gateway.groups();
         this.groups = groups;
@@ -240,16 +243,29 @@ public final class KafkaOffsets {
                 return response.setErrorCode(KafkaErrors.ofGroup(failure));
             }
             if (request.topics() == null) { // all that there are
-                known.committed()
-                        .forEach((topic, partitions) ->
-                                response.topics().add(found(topic, partitions.keySet(), known, requireStable)));
+                known.committed().forEach((topic, partitions) -> {
+                    if (catalog.find(context, topic) != null) {
+                        response.topics().add(found(topic, partitions.keySet(), known, requireStable));
+                    }
+                });
             } else {
-                request.topics()
-                        .forEach(topic -> response.topics()
-                                .add(found(topic.name(), topic.partitionIndexes(), known, requireStable)));
+                request.topics().forEach(topic -> response.topics().add(named(context, topic, known, requireStable)));
             }
             return response;
         });
+    }
+
+    private OffsetFetchResponseTopics named(
+            RequestContext context,
+            OffsetFetchRequestData.OffsetFetchRequestTopics topic,
+            GatewayOffsets.Offsets known,
+            boolean requireStable) {
+        try {
+            catalog.topic(context, topic.name());
+        } catch (Refusal hidden) {
+            return failed(topic, KafkaErrors.of(hidden));
+        }
+        return found(topic.name(), topic.partitionIndexes(), known, requireStable);
     }
 
     private static OffsetFetchResponseTopics found(
