@@ -54,6 +54,13 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} group {{ $labels.group }} has unprocessed records of topic {{ $labels.topic }} that are more than an hour old"
           description: "See: holdfast queue describe, holdfast group describe. Start more consumers, or find out why they are slow."
+      - alert: HoldfastTransactionHoldsReadersBack
+        expr: holdfast_transactions_oldest_seconds > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} coordinates a transaction that began more than five minutes ago"
+          description: "See: holdfast transaction list --active. Readers of its partitions wait until it ends."
       - alert: HoldfastDeadLetters
         expr: sum by (topic, group) (holdfast_group_dead_letters) > 0
         for: 5m
