@@ -107,12 +107,15 @@ public final class TransactionChecker implements Checker {
             }
             Long before = logs.computeIfAbsent(key, first -> new TreeMap<>()).putIfAbsent(offset, value);
             if (before != null && before != value) {
-                findings.add("inconsistent-offset", "offset " + offset + " of key " + key + " has " + before + " and " + value);
+                findings.add(
+                        "inconsistent-offset",
+                        "offset " + offset + " of key " + key + " has " + before + " and " + value);
             }
             if (!read.add(value) && before == null) {
                 findings.add("duplicate", "value " + value + " is also at offset " + offset + " of key " + key);
             }
-            offsets.computeIfAbsent(new Reader(event.process(), key), first -> new ArrayList<>()).add(offset);
+            offsets.computeIfAbsent(new Reader(event.process(), key), first -> new ArrayList<>())
+                    .add(offset);
             ofNode.add(value);
         }
     }
@@ -133,16 +136,22 @@ public final class TransactionChecker implements Checker {
             finals.forEach((node, values) -> {
                 if (!values.containsAll(commit.values)) {
                     boolean isTorn = commit.values.stream().anyMatch(values::contains);
-                    findings.add(isTorn ? "torn-transaction" : "lost-write", "transaction " + commit.values + " at " + node);
+                    findings.add(
+                            isTorn ? "torn-transaction" : "lost-write", "transaction " + commit.values + " at " + node);
                 }
             });
         }
     }
 
     private void checkComplete(Reader reader, List<Long> got) {
-        Set<Long> due = logs.getOrDefault(reader.key, new TreeMap<>()).headMap(got.get(got.size() - 1), true).keySet();
+        Set<Long> due = logs.getOrDefault(reader.key, new TreeMap<>())
+                .headMap(got.get(got.size() - 1), true)
+                .keySet();
         if (!got.equals(List.copyOf(due))) {
-            findings.add("skipped", "process " + reader.process + " got " + got.size() + " of the first " + due.size() + " values of key " + reader.key);
+            findings.add(
+                    "skipped",
+                    "process " + reader.process + " got " + got.size() + " of the first " + due.size()
+                            + " values of key " + reader.key);
         }
     }
 
@@ -155,6 +164,8 @@ public final class TransactionChecker implements Checker {
                 findings.add("phantom-copy", "value " + value + " by " + by);
             }
         }
-        read.stream().filter(value -> !copied.contains(value)).forEach(value -> findings.add("missing-copy", "value " + value + " by " + by));
+        read.stream()
+                .filter(value -> !copied.contains(value))
+                .forEach(value -> findings.add("missing-copy", "value " + value + " by " + by));
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.scenario;
 
-import io.holdfast.chaos.workload.TransactionWorkload;
 import io.holdfast.chaos.check.Checkers;
 import io.holdfast.chaos.check.Verdict;
 import io.holdfast.chaos.environment.Ability;
@@ -15,6 +14,7 @@ import io.holdfast.chaos.workload.QueueWorkload;
 import io.holdfast.chaos.workload.RegisterWorkload;
 import io.holdfast.chaos.workload.ScheduleWorkload;
 import io.holdfast.chaos.workload.TableWorkload;
+import io.holdfast.chaos.workload.TransactionWorkload;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.Workload.Sample;
 import io.holdfast.client.HoldfastClient;

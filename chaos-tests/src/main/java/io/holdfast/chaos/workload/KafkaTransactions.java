@@ -44,7 +44,15 @@ final class KafkaTransactions {
             int timeoutMs = (int) TransactionWorkload.TIMEOUT.toMillis();
             settings = settings(
                     connection,
-                    Map.of("transactional.id", "kafka-writer", "transaction.timeout.ms", timeoutMs, "delivery.timeout.ms", timeoutMs, "max.block.ms", timeoutMs));
+                    Map.of(
+                            "transactional.id",
+                            "kafka-writer",
+                            "transaction.timeout.ms",
+                            timeoutMs,
+                            "delivery.timeout.ms",
+                            timeoutMs,
+                            "max.block.ms",
+                            timeoutMs));
         }
 
         @Override
@@ -71,7 +79,11 @@ final class KafkaTransactions {
             for (int i = random.nextInt(TransactionWriter.RECORDS_MAX); i >= 0; i--) {
                 long value = workload.nextValue();
                 values.add(value);
-                by.send(new ProducerRecord<>(TransactionWorkload.TOPIC, random.nextInt(TransactionWorkload.PARTITIONS), null, Workload.value(value, 0, random)));
+                by.send(new ProducerRecord<>(
+                        TransactionWorkload.TOPIC,
+                        random.nextInt(TransactionWorkload.PARTITIONS),
+                        null,
+                        Workload.value(value, 0, random)));
             }
             if (random.nextInt(TransactionWriter.ABORT_ONE_IN) == 0) {
                 if (random.nextBoolean()) {

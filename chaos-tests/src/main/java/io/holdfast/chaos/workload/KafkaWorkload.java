@@ -67,8 +67,7 @@ public final class KafkaWorkload extends Workload {
         return new KafkaWorkload("kafka-user", true, environment, folder, beganNanos, seed);
     }
 
-    static Map<String, Object> connection(Environment environment, @Nullable KafkaUser user)
-            throws IOException {
+    static Map<String, Object> connection(Environment environment, @Nullable KafkaUser user) throws IOException {
         Map<String, Object> settings = new HashMap<>();
         settings.put(
                 "bootstrap.servers",

@@ -1,7 +1,7 @@
 package io.holdfast.chaos.workload;
 
-import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.GroupConsumer;
+import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -73,7 +73,9 @@ final class TransactionCopier implements Workload.Step {
         GroupConsumer consumer = member != null
                 ? member
                 : workload.client()
-                        .newGroupConsumer(GroupConsumerSettings.builder(GROUP, TransactionWorkload.TOPIC).commitEvery(Duration.ZERO).build());
+                        .newGroupConsumer(GroupConsumerSettings.builder(GROUP, TransactionWorkload.TOPIC)
+                                .commitEvery(Duration.ZERO)
+                                .build());
         member = consumer;
         copy(by, consumer.poll(POLL), transaction -> transaction.commitOffsets(consumer), random);
     }
@@ -81,7 +83,9 @@ final class TransactionCopier implements Workload.Step {
     private void copyByLeases(Producer by, Random random) {
         QueueConsumer consumer = worker != null
                 ? worker
-                : workload.client().newQueueConsumer(QueueSettings.builder(TransactionWorkload.TOPIC, GROUP).build());
+                : workload.client()
+                        .newQueueConsumer(QueueSettings.builder(TransactionWorkload.TOPIC, GROUP)
+                                .build());
         worker = consumer;
         List<QueueDelivery> deliveries = new ArrayList<>();
         QueueDelivery next = consumer.poll(POLL);
@@ -89,7 +93,11 @@ final class TransactionCopier implements Workload.Step {
             deliveries.add(next);
             next = deliveries.size() < DELIVERIES_MAX ? consumer.poll(Duration.ZERO) : null;
         }
-        copy(by, deliveries.stream().map(QueueDelivery::record).toList(), transaction -> transaction.accept(deliveries), random);
+        copy(
+                by,
+                deliveries.stream().map(QueueDelivery::record).toList(),
+                transaction -> transaction.accept(deliveries),
+                random);
     }
 
     private void copy(Producer by, List<ReceivedRecord> records, Consumer<Transaction> consumed, Random random) {
@@ -110,7 +118,9 @@ final class TransactionCopier implements Workload.Step {
         Producer lastProducer = producer;
         GroupConsumer lastMember = member;
         QueueConsumer lastWorker = worker;
-        try (lastProducer; lastMember; lastWorker) {
+        try (lastProducer;
+                lastMember;
+                lastWorker) {
             producer = null;
             member = null;
             worker = null;

@@ -1,14 +1,13 @@
 package io.holdfast.chaos.workload;
 
-import io.holdfast.client.ProducerRecord;
-import io.holdfast.client.Producer;
-import io.holdfast.client.PartitionDescription;
-import java.util.TreeMap;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.History;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ReadMode;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,10 @@ final class TransactionReads {
                 try {
                     if (reader == null) {
                         process = history.newProcess();
-                        reader = client.newReader(ReaderSettings.builder(TransactionWorkload.TOPIC).follow(true).mode(ReadMode.any()).build());
+                        reader = client.newReader(ReaderSettings.builder(TransactionWorkload.TOPIC)
+                                .follow(true)
+                                .mode(ReadMode.any())
+                                .build());
                     }
                     note(history, process, triples(available(reader)), Map.of());
                 } catch (HoldfastException e) {
@@ -90,7 +93,8 @@ final class TransactionReads {
     }
 
     private int readFinally(PartitionDescription route, int node, long end) {
-        String replica = "replica " + route.replicaNodes().indexOf(node); // the checker joins the partitions by this name
+        String replica =
+                "replica " + route.replicaNodes().indexOf(node); // the checker joins the partitions by this name
         List<ReceivedRecord> records = new ArrayList<>();
         ReaderSettings settings = ReaderSettings.builder(TransactionWorkload.TOPIC)
                 .partition(route.partition().partition())
@@ -120,7 +124,13 @@ final class TransactionReads {
         long value = workload.nextValue();
         history.invoke(process, "txn-commit", List.of(value));
         try (Producer producer = client.newProducer()) {
-            long offset = producer.send(ProducerRecord.of(TransactionWorkload.TOPIC, partition, null, Workload.value(value, 0, Workload.nothingRare()))).join().offset();
+            long offset = producer.send(ProducerRecord.of(
+                            TransactionWorkload.TOPIC,
+                            partition,
+                            null,
+                            Workload.value(value, 0, Workload.nothingRare())))
+                    .join()
+                    .offset();
             history.complete(process, Type.OK, "txn-commit", List.of(value));
             return offset;
         }

@@ -42,9 +42,19 @@ public final class TransactionWorkload extends Workload {
             createTopic(kind.topic, 1);
         }
         make(() -> client().consumerGroups()
-                .create(TransactionCopier.GROUP, ConsumerGroupConfig.builder().sessionTimeout(GROUP_TIMEOUT).build()));
+                .create(
+                        TransactionCopier.GROUP,
+                        ConsumerGroupConfig.builder()
+                                .sessionTimeout(GROUP_TIMEOUT)
+                                .build()));
         make(() -> client().queueGroups()
-                .create(TOPIC, TransactionCopier.GROUP, QueueGroupConfig.builder().lease(GROUP_TIMEOUT).failuresMax(1000).build()));
+                .create(
+                        TOPIC,
+                        TransactionCopier.GROUP,
+                        QueueGroupConfig.builder()
+                                .lease(GROUP_TIMEOUT)
+                                .failuresMax(1000)
+                                .build()));
     }
 
     @Override

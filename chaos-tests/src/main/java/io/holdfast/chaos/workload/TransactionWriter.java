@@ -66,10 +66,15 @@ final class TransactionWriter implements Workload.Step {
             long value = workload.nextValue();
             values.add(value);
             sends.add(transaction.send(ProducerRecord.of(
-                    TransactionWorkload.TOPIC, random.nextInt(TransactionWorkload.PARTITIONS), null, Workload.value(value, 0, random))));
+                    TransactionWorkload.TOPIC,
+                    random.nextInt(TransactionWorkload.PARTITIONS),
+                    null,
+                    Workload.value(value, 0, random))));
         }
         if (random.nextBoolean()) {
-            CompletableFuture.allOf(sends.toArray(CompletableFuture[]::new)).exceptionally(failure -> null).join();
+            CompletableFuture.allOf(sends.toArray(CompletableFuture[]::new))
+                    .exceptionally(failure -> null)
+                    .join();
         }
         if (random.nextInt(VANISH_ONE_IN) == 0) {
             vanished++; // closing the producer would abort the transaction; it ends with the workload's client

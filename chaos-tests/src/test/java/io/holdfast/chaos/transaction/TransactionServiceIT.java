@@ -222,6 +222,10 @@ class TransactionServiceIT {
 
         List<ThrowingCallable> invalid = List.of(
                 () -> open(""),
+                () -> transactions()
+                        .addParticipants(add(transaction, "bad").toBuilder()
+                                .addConsumerGroups("")
+                                .build()),
                 () -> open("x".repeat(251)),
                 () -> open("bad", Duration.ZERO),
                 () -> open("bad", Duration.ofMinutes(16)),

@@ -3,6 +3,7 @@ package io.holdfast.node.consumer;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Bounds;
+import io.holdfast.node.request.GroupNames;
 import io.holdfast.v1.CommitOffsetsRequest;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.HeartbeatRequest;

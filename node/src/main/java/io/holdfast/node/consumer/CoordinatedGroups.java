@@ -12,6 +12,7 @@ import io.holdfast.node.consumer.GroupOffsets.Committed;
 import io.holdfast.node.consumer.GroupOffsets.Place;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.Action;

@@ -8,6 +8,7 @@ import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.ConsumerGroupConfig;

@@ -17,8 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -61,7 +63,23 @@ final class ParticipantLeaders implements Participants {
                 byLeader.computeIfAbsent(leader, id -> new ArrayList<>()).add(participant);
             }
         }
-        byLeader.values().forEach(some -> parts.add(endAtLeader(end, some)));
+        byLeader.values().forEach(some -> parts.add(endTogether(end, some)));
+        return joined(parts);
+    }
+
+    /** Those that their supposed leader does not end are tried one by one, so that one without a leader does not hold back the others. */
+    private CompletableFuture<List<Participant>> endTogether(TransactionEnd end, List<Participant> participants) {
+        return endAtLeader(end, participants).thenCompose(ended -> {
+            Set<Participant> left = new HashSet<>(participants.size() == 1 ? List.of() : participants);
+            ended.forEach(left::remove);
+            List<CompletableFuture<List<Participant>>> parts =
+                    new ArrayList<>(List.of(CompletableFuture.completedFuture(ended)));
+            left.forEach(participant -> parts.add(endAtLeader(end, List.of(participant))));
+            return joined(parts);
+        });
+    }
+
+    private static CompletableFuture<List<Participant>> joined(List<CompletableFuture<List<Participant>>> parts) {
         return GrpcFutures.all(parts)
                 .thenApply(all -> all.stream().flatMap(List::stream).toList());
     }

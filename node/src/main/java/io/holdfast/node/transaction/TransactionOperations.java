@@ -10,6 +10,7 @@ import io.holdfast.node.config.TransactionLimits;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SystemShards;
@@ -111,6 +112,7 @@ final class TransactionOperations {
         if (request.getPartitionsCount() + request.getConsumerGroupsCount() == 0) {
             throw Refusal.invalid("name at least one partition or consumer group");
         }
+        request.getConsumerGroupsList().forEach(GroupNames::checkGroup);
         TransactionEnlist.Builder enlist =
                 TransactionEnlist.newBuilder().addAllConsumerGroups(request.getConsumerGroupsList());
         request.getPartitionsList()

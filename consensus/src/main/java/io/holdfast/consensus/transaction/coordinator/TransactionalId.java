@@ -46,6 +46,8 @@ final class TransactionalId {
     static final int PARTICIPANTS_MAX = 4096;
 
     static final int CONSUMER_GROUPS_MAX = 100;
+    /** Of the names of all these groups together. One name can be as long. */
+    static final int GROUP_CHARACTERS_MAX = Short.MAX_VALUE;
 
     /** Kafka's clients take no higher epoch. The next one is epoch 0 of a new producer id. */
     static final int EPOCH_MAX = Short.MAX_VALUE - 1;
@@ -121,8 +123,7 @@ final class TransactionalId {
             if (row.hasActive() && !isOpen()) {
                 return refusal(TRANSACTION_VERDICT_BUSY, caller);
             }
-            if (exceeds(participants, Set.copyOf(enlist.getParticipantsList()), PARTICIPANTS_MAX)
-                    || exceeds(consumerGroups, Set.copyOf(enlist.getConsumerGroupsList()), CONSUMER_GROUPS_MAX)) {
+            if (exceedsLimits(enlist)) {
                 return refusal(TRANSACTION_VERDICT_TOO_MANY_PARTICIPANTS, caller);
             }
             if (!isOpen()) {
@@ -134,8 +135,13 @@ final class TransactionalId {
         return done().toBuilder().setStamp(stamp()).build();
     }
 
-    private static <T> boolean exceeds(Set<T> present, Set<T> added, int limit) {
-        return present.size() + Sets.difference(added, present).size() > limit;
+    private boolean exceedsLimits(TransactionEnlist enlist) {
+        Set<String> groups = Sets.union(consumerGroups, Set.copyOf(enlist.getConsumerGroupsList()));
+        return Sets.union(participants, Set.copyOf(enlist.getParticipantsList()))
+                                .size()
+                        > PARTICIPANTS_MAX
+                || groups.size() > CONSUMER_GROUPS_MAX
+                || groups.stream().mapToInt(String::length).sum() > GROUP_CHARACTERS_MAX;
     }
 
     private void begin(long nowMs) {

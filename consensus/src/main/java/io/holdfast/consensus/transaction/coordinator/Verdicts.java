@@ -71,6 +71,7 @@ public final class Verdicts {
 
     static Refusal tooManyParticipants() {
         return Refusal.invalid("use smaller transactions: one can have " + TransactionalId.PARTICIPANTS_MAX
-                + " partitions and " + TransactionalId.CONSUMER_GROUPS_MAX + " consumer groups");
+                + " partitions and " + TransactionalId.CONSUMER_GROUPS_MAX + " consumer groups, whose names have "
+                + TransactionalId.GROUP_CHARACTERS_MAX + " characters together");
     }
 }

@@ -140,6 +140,18 @@ class TransactionTableTest {
     }
 
     @Test
+    void shouldLimitTheNamesOfTheGroupsOfATransaction() throws IOException {
+        ProducerEpoch current = open("a").getNext();
+        TransactionEnlist.Builder enlist =
+                TransactionEnlist.newBuilder().addConsumerGroups("g".repeat(Short.MAX_VALUE));
+        assertThat(apply(by(current).setEnlist(enlist)).getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
+
+        assertThat(apply(by(current).setEnlist(enlist.setConsumerGroups(0, "h")))
+                        .getVerdict())
+                .isEqualTo(TRANSACTION_VERDICT_TOO_MANY_PARTICIPANTS);
+    }
+
+    @Test
     void shouldMakeRoomOnlyByRemovingIdsThatAreIdleForLong() throws IOException {
         enlist(open("a").getNext(), 0, 1);
         open("oldest");

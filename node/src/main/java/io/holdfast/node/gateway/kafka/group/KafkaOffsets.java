@@ -1,7 +1,7 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.node.gateway.Catalog;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayGroups;
 import io.holdfast.node.gateway.GatewayOffsets;

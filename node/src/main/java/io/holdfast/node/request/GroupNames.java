@@ -1,4 +1,4 @@
-package io.holdfast.node.consumer;
+package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ public final class GroupNames {
         }
     }
 
-    static void checkPlace(String instance, String rack) {
+    public static void checkPlace(String instance, String rack) {
         if (instance.length() > MEMBER_CHARACTERS_MAX || rack.length() > MEMBER_CHARACTERS_MAX) {
             throw Refusal.invalid("use an instance id and a rack of at most " + MEMBER_CHARACTERS_MAX + " characters");
         }
