@@ -3,6 +3,7 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.kafka.common.TopicCollection;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -153,6 +154,23 @@ class KafkaSecurityIT extends HealthyCluster {
             }
             consumer.poll(POLL);
             assertThat(consumer.assignment()).hasSize(1);
+        }
+    }
+
+    @Test
+    void shouldNotNameAHiddenTopicThatARequestNamesById() throws Exception {
+        try (Admin billing = Admin.create(as("billing", PASSWORD));
+                Admin stranger = Admin.create(as("stranger", PASSWORD))) {
+            TopicCollection byId = TopicCollection.ofTopicIds(List.of(billing.describeTopics(List.of("orders"))
+                    .allTopicNames()
+                    .get()
+                    .get("orders")
+                    .topicId()));
+
+            assertThatThrownBy(() -> stranger.deleteTopics(byId).all().get())
+                    .rootCause()
+                    .isInstanceOf(TopicAuthorizationException.class)
+                    .hasMessageNotContaining("orders");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.v1.ErrorReason;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -81,14 +82,20 @@ public final class Catalog {
      * The topic that a request names by its id; null if there is none.
      *
      * @param call that the request stands for, for the audit log
-     * @throws Refusal if the caller may not see the topic
+     * @throws Refusal if the caller may not see the topic. It does not name the topic
      */
     public @Nullable TopicView topic(RequestContext context, MethodDescriptor<?, ?> call, long topicId) {
         TopicRow row = state.image().topic(topicId);
         if (row == null) {
             return null;
         }
-        access.check(context, call.getBareMethodName(), Need.topic(Action.ACTION_DESCRIBE, row.getName()));
+        try {
+            access.check(context, call.getBareMethodName(), Need.topic(Action.ACTION_DESCRIBE, row.getName()));
+        } catch (Refusal e) {
+            throw e.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED
+                    ? Refusal.of(e.reason(), "ask an administrator for the permission to describe the topic with this id")
+                    : e;
+        }
         return new TopicView(row, state);
     }
 
