@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.wire;
 
+import com.google.common.collect.Lists;
 import com.google.common.net.HostAndPort;
 import io.holdfast.node.gateway.NodeView;
 import io.holdfast.node.peer.GrpcFutures;
@@ -17,6 +18,9 @@ public final class Coordinators {
     public static final byte OF_GROUP = 0;
     public static final byte OF_TRANSACTION = 1;
 
+    /** How many keys of a request are looked up at a time. A request can name very many, and each can need a call to another node. */
+    static final int SEARCHES_MAX = 32;
+
     private static final short SEVERAL_KEYS = 4;
 
     private Coordinators() {}
@@ -25,13 +29,18 @@ public final class Coordinators {
     public static CompletableFuture<FindCoordinatorResponseData> answer(
             FindCoordinatorRequestData request, short version, Function<String, CompletableFuture<Coordinator>> find) {
         List<String> keys = version >= SEVERAL_KEYS ? request.coordinatorKeys() : List.of(request.key());
-        return GrpcFutures.all(keys.stream()
-                        .map(key -> find.apply(key).thenApply(found -> found.setKey(key)))
-                        .toList())
-                .thenApply(all -> {
+        List<Coordinator> all = new ArrayList<>();
+        CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
+        for (List<String> some : Lists.partition(keys, SEARCHES_MAX)) {
+            done = done.thenCompose(ok -> GrpcFutures.all(some.stream()
+                            .map(key -> find.apply(key).thenApply(found -> found.setKey(key)))
+                            .toList()))
+                    .thenApply(all::addAll);
+        }
+        return done.thenApply(ok -> {
                     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
                     if (version >= SEVERAL_KEYS) {
-                        return response.setCoordinators(new ArrayList<>(all));
+                        return response.setCoordinators(all);
                     }
                     Coordinator only = all.get(0);
                     return response.setNodeId(only.nodeId())
