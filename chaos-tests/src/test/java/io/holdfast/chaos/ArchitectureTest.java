@@ -40,6 +40,7 @@ class ArchitectureTest {
             "io.holdfast.consensus.FutureFailures",
             "io.holdfast.consensus.Refusal",
             "io.holdfast.consensus.Timer",
+            "io.holdfast.consensus.metadata.FeatureLevel",
             "io.holdfast.node.log.RecordConversion",
             "io.holdfast.node.peer.GrpcFutures",
             "io.holdfast.node.request.ApiService",

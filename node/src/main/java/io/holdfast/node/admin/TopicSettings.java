@@ -91,10 +91,10 @@ public final class TopicSettings {
             throw Refusal.invalid("keep tombstones for 0 s to 1,000 years");
         }
         if (compaction.getAfter().getSeconds() > YEAR_SECONDS) {
-            FeatureLevel.require(image, 2, "a compaction.after of more than 1 year");
+            FeatureLevel.require(image, FeatureLevel.SECOND, "a compaction.after of more than 1 year");
         }
         if (compaction.getKeepTombstones().getSeconds() > 10 * YEAR_SECONDS) {
-            FeatureLevel.require(image, 2, "a compaction.keep_tombstones of more than 10 years");
+            FeatureLevel.require(image, FeatureLevel.SECOND, "a compaction.keep_tombstones of more than 10 years");
         }
     }
 

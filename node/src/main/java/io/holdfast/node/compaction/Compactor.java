@@ -1,5 +1,6 @@
 package io.holdfast.node.compaction;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.util.concurrent.RateLimiter;
@@ -111,7 +112,7 @@ public final class Compactor implements AutoCloseable {
         long started = System.nanoTime();
         CompactionPass pass = new CompactionPass(paced(replica.compaction().source()), lastOffsets());
         try {
-            replica.compaction().run(scope, pass, state.image().supports(2));
+            replica.compaction().run(scope, pass, state.image().supports(FeatureLevel.SECOND));
             LOG.info(
                     "{}: removed {} superseded records below offset {} in {} ms",
                     replica.group().group(),

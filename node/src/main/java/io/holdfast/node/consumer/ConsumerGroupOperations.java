@@ -147,7 +147,7 @@ final class ConsumerGroupOperations {
                 request.getOffsetsList().stream().map(commits::topicId).toList();
         access.checkRead(context, "CommitOffsets", topicIds);
         if (request.hasTransaction()) { // before forwarding, because an older leader would ignore the field
-            FeatureLevel.require(state.image(), 2, "a transaction");
+            FeatureLevel.require(state.image(), FeatureLevel.TRANSACTIONS, "a transaction");
         }
         GroupId shard = shards.of(request.getGroup());
         return atLeader(

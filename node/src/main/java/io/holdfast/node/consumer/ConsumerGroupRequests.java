@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.node.placement.TopicPlan;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Bounds;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
 /** Validates requests about consumer groups, and fills in defaults. */
 final class ConsumerGroupRequests {
 
-    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{0,249}\\*?");
+    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{0," + TopicPlan.NAME_CHARACTERS_MAX + "}\\*?");
 
     private static final int TOPICS_MAX = 100;
     private static final int PARTITIONS_MAX = 100_000;

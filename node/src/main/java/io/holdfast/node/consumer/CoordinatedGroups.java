@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
@@ -139,7 +140,7 @@ public final class CoordinatedGroups {
                             request,
                             ConsumerGroupRequests.complete(request.getCreateWith()),
                             false,
-                            state.image().supports(2),
+                            state.image().supports(FeatureLevel.SECOND),
                             waitMs);
                 }));
     }
@@ -204,7 +205,7 @@ public final class CoordinatedGroups {
             BiFunction<ConsumerGroupCoordinator, ConsumerGroupCommit, CompletableFuture<List<Boolean>>> write) {
         ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder().setMember(member);
         List<Place> places = new ArrayList<>();
-        boolean storesEpochs = state.image().supports(2);
+        boolean storesEpochs = state.image().supports(FeatureLevel.SECOND);
         offsets.forEach((place, committed) -> {
             places.add(place);
             commit.addOwnerships(OwnedPartition.newBuilder()

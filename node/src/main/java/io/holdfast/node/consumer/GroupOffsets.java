@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
@@ -158,7 +159,7 @@ public final class GroupOffsets {
                 .setPartition(place.partition)
                 .setOffset(committed.offset)
                 .setMetadata(committed.metadata);
-        if (committed.leaderEpoch >= 0 && state.image().supports(2)) {
+        if (committed.leaderEpoch >= 0 && state.image().supports(FeatureLevel.SECOND)) {
             row.setLeaderEpoch(committed.leaderEpoch);
         }
         return row.build();

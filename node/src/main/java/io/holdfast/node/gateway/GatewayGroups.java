@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.node.placement.TopicPlan;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.consumer.ConsumerGroupServices;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GatewayGroups {
     private static final int TOPICS_MAX = 10_000;
-    private static final int TOPIC_CHARACTERS_MAX = 250;
 
     private final AccessControl control;
     private final Catalog catalog;
@@ -112,8 +112,8 @@ public final class GatewayGroups {
         if (topics.size() > TOPICS_MAX) {
             throw Refusal.invalid("subscribe to at most " + TOPICS_MAX + " topics");
         }
-        if (named.stream().anyMatch(topic -> topic.length() > TOPIC_CHARACTERS_MAX)) {
-            throw Refusal.invalid("subscribe to topics by names of at most " + TOPIC_CHARACTERS_MAX + " characters");
+        if (named.stream().anyMatch(topic -> topic.length() > TopicPlan.NAME_CHARACTERS_MAX)) {
+            throw Refusal.invalid("subscribe to topics by names of at most " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
         }
         return List.copyOf(topics);
     }

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.node.placement.TopicPlan;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class GatewayQueues {
     private static final int TOPICS_MAX = 1_000;
     private static final int NAME_CHARACTERS_MAX = 100;
-    private static final int TOPIC_CHARACTERS_MAX = 249;
 
     private final NodeContext node;
     private final ClusterState state;
@@ -90,7 +90,7 @@ public final class GatewayQueues {
         if (member.length() > NAME_CHARACTERS_MAX
                 || group.length() > NAME_CHARACTERS_MAX
                 || topics.size() > TOPICS_MAX
-                || topics.stream().anyMatch(topic -> topic.length() > TOPIC_CHARACTERS_MAX)) {
+                || topics.stream().anyMatch(topic -> topic.length() > TopicPlan.NAME_CHARACTERS_MAX)) {
             throw Refusal.invalid("use shorter names, and at most " + TOPICS_MAX + " topics");
         }
         topics.forEach(topic -> GroupConfigs.checkName(topic, group));

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -209,7 +210,7 @@ public final class AppendValidator {
                     + batch.baseSequence() + " in the batch, " + sequence.getProducerId() + ", "
                     + sequence.getFirstSequence() + " in the request");
         }
-        boolean mayResume = sequence.getMayResume() && state.image().supports(2);
+        boolean mayResume = sequence.getMayResume() && state.image().supports(FeatureLevel.SECOND);
         return new BatchAppend.Sequence(
                 sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence(), mayResume);
     }

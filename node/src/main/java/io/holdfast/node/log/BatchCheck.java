@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
@@ -79,7 +80,7 @@ final class BatchCheck {
      */
     private void checkLargest(MetadataImage image, MessageLimits topic, RecordBatch batch, int recordBytes) {
         boolean isSmall = batch.sizeInBytes() - RecordBatch.HEADER_BYTES <= topic.recordBytes();
-        if (recordBytes <= topic.recordBytes() || !isSmall || !image.supports(2)) {
+        if (recordBytes <= topic.recordBytes() || !isSmall || !image.supports(FeatureLevel.SECOND)) {
             checkRecord(topic, recordBytes);
         } else if (recordBytes > Reads.bytesMax(limits)) {
             throw tooLarge("split the record, or raise limits.read-size: decompressed, it has " + recordBytes

@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicSplits;
@@ -23,10 +24,12 @@ import java.util.regex.Pattern;
 
 /** Validates requests for topics, and converts them to metadata commands. */
 public final class TopicPlan {
+    public static final int NAME_CHARACTERS_MAX = 249;
+
     /** Stands for the queue group of a restored dead-letter topic. */
     private static final long RESTORED_GROUP = Long.MAX_VALUE;
 
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1," + NAME_CHARACTERS_MAX + "}");
     private static final int REPLICAS_DEFAULT = 3;
 
     private TopicPlan() {}
@@ -43,7 +46,7 @@ public final class TopicPlan {
             MetadataImage image, int nodesMeant, String name, int partitions, int replicas, int partitionsMax) {
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
             throw Refusal.invalid(
-                    "use a topic name with 1 to 249 of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
+                    "use a topic name with 1 to " + NAME_CHARACTERS_MAX + " of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
         }
         if (image.topic(name) != null) {
             throw Refusal.of(
@@ -77,7 +80,7 @@ public final class TopicPlan {
     /** A topic that replaces a deleted one gets a higher leader epoch, by which Kafka's consumers notice that they must start again. */
     private static CreateTopicCommand.Builder withEpoch(MetadataImage image, String name) {
         CreateTopicCommand.Builder command = CreateTopicCommand.newBuilder();
-        if (image.supports(2)) {
+        if (image.supports(FeatureLevel.SECOND)) {
             command.setLeaderEpoch((int) Math.min(image.events().lastDeletionOf(name), Integer.MAX_VALUE));
         }
         return command;

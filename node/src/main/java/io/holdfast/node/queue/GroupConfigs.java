@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import io.holdfast.node.placement.TopicPlan;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -15,7 +16,6 @@ import java.util.regex.Pattern;
 /** Validates the names and settings of queue groups, and fills in defaults. */
 public final class GroupConfigs {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,100}");
-    private static final int TOPIC_NAME_MAX = 249;
 
     static final long LEASE_MS_MIN = 100;
     static final long LEASE_MS_MAX = 12 * 3_600_000L;
@@ -40,9 +40,9 @@ public final class GroupConfigs {
             throw Refusal.invalid(
                     "use a group name with 1 to 100 of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
         }
-        if (deadLetterTopic(topic, name).length() > TOPIC_NAME_MAX) {
+        if (deadLetterTopic(topic, name).length() > TopicPlan.NAME_CHARACTERS_MAX) {
             throw Refusal.invalid("choose a shorter name: the dead-letter topic " + deadLetterTopic(topic, name)
-                    + " would have more than " + TOPIC_NAME_MAX + " characters");
+                    + " would have more than " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
         }
     }
 

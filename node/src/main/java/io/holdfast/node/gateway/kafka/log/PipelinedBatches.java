@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import com.google.common.hash.Hashing;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
@@ -60,7 +61,7 @@ final class PipelinedBatches {
         return new PipelinedBatches(new Partitions() {
             @Override
             public boolean resumeProducers() {
-                return catalog.supports(2);
+                return catalog.supports(FeatureLevel.SECOND);
             }
 
             @Override

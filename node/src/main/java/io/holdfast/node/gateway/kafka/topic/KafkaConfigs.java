@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.topic;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
@@ -322,13 +323,13 @@ public final class KafkaConfigs {
         Map<String, @Nullable String> changes = new LinkedHashMap<>();
         resource.configs().forEach(one -> changes.put(one.name(), newValue(one, shown)));
         TopicConfig after = KafkaTopicSettings.changed(before, changes);
-        if (gateway.catalog().supports(2)) {
+        if (gateway.catalog().supports(FeatureLevel.SECOND)) {
             return after;
         }
         changes.forEach((name, value) -> {
             boolean isNew = value != null && !value.equals(shown.get(name)); // tools repeat what they have read
             if (isNew && !KafkaTopicSettings.worksAtFirstLevel(name, changes.keySet(), after)) {
-                gateway.catalog().require(2, "this value of '" + name + "'");
+                gateway.catalog().require(FeatureLevel.SECOND, "this value of '" + name + "'");
             }
         });
         return KafkaTopicSettings.atFirstLevel(after);

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.topic;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
@@ -75,7 +76,7 @@ public final class KafkaTopics {
             RequestContext context, String name, TopicConfig config, boolean validateOnly) {
         // A topic keeps its partitioner, so an outdated feature level must not choose it.
         return gateway.catalog()
-                .supportsNow(context, 2)
+                .supportsNow(context, FeatureLevel.SECOND)
                 .thenCompose(isSupported -> operations.call(
                         context,
                         TopicServiceGrpc.getCreateTopicMethod(),
