@@ -1,6 +1,5 @@
 package io.holdfast.node.compaction;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.util.concurrent.RateLimiter;
@@ -8,6 +7,7 @@ import io.holdfast.consensus.compaction.CompactionPass;
 import io.holdfast.consensus.compaction.CompactionPass.Scope;
 import io.holdfast.consensus.compaction.CompactionPass.Source;
 import io.holdfast.consensus.compaction.LastOffsets;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;

@@ -1,8 +1,8 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.node.placement.TopicPlan;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.GroupNames;
 import io.holdfast.v1.CommitOffsetsRequest;

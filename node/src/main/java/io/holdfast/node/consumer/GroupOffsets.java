@@ -1,9 +1,9 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.DescribeInShardResponse;

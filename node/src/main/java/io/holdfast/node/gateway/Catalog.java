@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway;
 
-import io.holdfast.v1.ErrorReason;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -14,6 +13,7 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ResourceType;
 import java.util.EnumSet;
 import java.util.List;
@@ -93,7 +93,8 @@ public final class Catalog {
             access.check(context, call.getBareMethodName(), Need.topic(Action.ACTION_DESCRIBE, row.getName()));
         } catch (Refusal e) {
             throw e.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED
-                    ? Refusal.of(e.reason(), "ask an administrator for the permission to describe the topic with this id")
+                    ? Refusal.of(
+                            e.reason(), "ask an administrator for the permission to describe the topic with this id")
                     : e;
         }
         return new TopicView(row, state);

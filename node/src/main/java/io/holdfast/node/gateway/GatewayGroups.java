@@ -1,10 +1,10 @@
 package io.holdfast.node.gateway;
 
-import io.holdfast.node.placement.TopicPlan;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.consumer.GroupAccess;
+import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.RequestContext;
@@ -113,7 +113,8 @@ public final class GatewayGroups {
             throw Refusal.invalid("subscribe to at most " + TOPICS_MAX + " topics");
         }
         if (named.stream().anyMatch(topic -> topic.length() > TopicPlan.NAME_CHARACTERS_MAX)) {
-            throw Refusal.invalid("subscribe to topics by names of at most " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
+            throw Refusal.invalid(
+                    "subscribe to topics by names of at most " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
         }
         return List.copyOf(topics);
     }

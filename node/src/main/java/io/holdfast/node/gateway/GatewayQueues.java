@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway;
 
-import io.holdfast.node.placement.TopicPlan;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -8,6 +7,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.queue.GroupConfigs;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;

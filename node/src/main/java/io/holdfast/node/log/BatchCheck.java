@@ -1,7 +1,7 @@
 package io.holdfast.node.log;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;

@@ -1,7 +1,7 @@
 package io.holdfast.node.placement;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicSplits;
 import io.holdfast.internal.v1.AddPartitionsCommand;
@@ -45,8 +45,8 @@ public final class TopicPlan {
     public static CreateTopicCommand plan(
             MetadataImage image, int nodesMeant, String name, int partitions, int replicas, int partitionsMax) {
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
-            throw Refusal.invalid(
-                    "use a topic name with 1 to " + NAME_CHARACTERS_MAX + " of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
+            throw Refusal.invalid("use a topic name with 1 to " + NAME_CHARACTERS_MAX
+                    + " of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
         }
         if (image.topic(name) != null) {
             throw Refusal.of(

@@ -1,10 +1,10 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.node.placement.TopicPlan;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.QueuePolicy;
+import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.v1.QueueConfig;

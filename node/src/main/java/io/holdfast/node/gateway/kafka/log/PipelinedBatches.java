@@ -1,7 +1,7 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import com.google.common.hash.Hashing;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.v1.ErrorReason;

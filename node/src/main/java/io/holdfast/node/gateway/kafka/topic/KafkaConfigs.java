@@ -1,9 +1,9 @@
 package io.holdfast.node.gateway.kafka.topic;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.GatewaySettings;

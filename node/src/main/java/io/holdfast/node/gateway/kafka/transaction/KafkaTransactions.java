@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.kafka.transaction;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -43,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What transactional producers ask of their coordinator, as calls of TransactionService. Any node takes each of them. Any thread. */
 public final class KafkaTransactions {
-    private static final int FEATURE_LEVEL = 2;
     /** KIP-890: producers announce no partitions, and get a new epoch after each transaction. */
     private static final short TRANSACTION_VERSION = 2;
 
@@ -57,9 +57,9 @@ public final class KafkaTransactions {
 
     /** Adds the feature by which Java's producer chooses its protocol. */
     public ApiVersionsResponseData withFeature(ApiVersionsResponseData versions) {
-        if (catalog.supports(FEATURE_LEVEL)) {
+        if (catalog.supports(FeatureLevel.TRANSACTIONS)) {
             String name = "transaction.version";
-            versions.setFinalizedFeaturesEpoch(FEATURE_LEVEL);
+            versions.setFinalizedFeaturesEpoch(FeatureLevel.TRANSACTIONS);
             versions.supportedFeatures()
                     .add(new SupportedFeatureKey()
                             .setName(name)
@@ -82,13 +82,15 @@ public final class KafkaTransactions {
                         TransactionServiceGrpc.getDescribeTransactionMethod(),
                         DescribeTransactionRequest.newBuilder().setId(id).build())
                 .thenApply(found -> nodeOrThis(found.getTransaction().getCoordinatorNode()))
-                .exceptionally(failure -> {
+                .exceptionallyCompose(failure -> {
                     Refusal refusal = Errors.refusal(failure);
-                    return refusal.reason() == ErrorReason.ERROR_REASON_TRANSACTION_NOT_FOUND
-                            ? nodeOrThis(Ints.tryParse(refusal.facts().getOrDefault("coordinator_node", "")))
-                            : Coordinators.none(finalIfUnsupported(
-                                            KafkaErrors.ofCoordinator(failure, KafkaErrors.COORDINATOR_NOT_AVAILABLE)))
-                                    .setErrorMessage(KafkaErrors.message(failure));
+                    if (refusal.reason() == ErrorReason.ERROR_REASON_TRANSACTION_NOT_FOUND) {
+                        return CompletableFuture.completedFuture(
+                                nodeOrThis(Ints.tryParse(refusal.facts().getOrDefault("coordinator_node", ""))));
+                    }
+                    short code = KafkaErrors.ofCoordinator(failure, KafkaErrors.COORDINATOR_NOT_AVAILABLE);
+                    return atLevel(isSupported(context), refusal, code)
+                            .thenApply(said -> Coordinators.none(said).setErrorMessage(KafkaErrors.message(failure)));
                 });
     }
 
@@ -106,9 +108,25 @@ public final class KafkaTransactions {
                 .findAny();
     }
 
-    /** Below the feature level, a producer must give up. librdkafka does that only after a few codes. */
-    private short finalIfUnsupported(short code) {
-        return catalog.supports(FEATURE_LEVEL) ? code : KafkaErrors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    private CompletableFuture<Boolean> isSupported(RequestContext context) {
+        try {
+            return catalog.supportsNow(context, FeatureLevel.TRANSACTIONS);
+        } catch (Refusal e) { // the deadline has passed
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Below the feature level, a producer must give up. librdkafka does that only after a few codes. If only the metadata of the refusing
+     * node is outdated, or the level is unknown, the producer tries again.
+     *
+     * @param isSupported the answer of the leader of the metadata
+     * @param code for a refusal that is not about the level
+     */
+    static CompletableFuture<Short> atLevel(CompletableFuture<Boolean> isSupported, Refusal refusal, short code) {
+        short unlessFinal = refusal.facts().containsKey("feature_level") ? KafkaErrors.COORDINATOR_NOT_AVAILABLE : code;
+        return isSupported.handle((supported, failure) ->
+                failure == null && !supported ? KafkaErrors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : unlessFinal);
     }
 
     public CompletableFuture<InitProducerIdResponseData> open(
@@ -124,12 +142,16 @@ public final class KafkaTransactions {
                 .thenApply(opened -> new InitProducerIdResponseData()
                         .setProducerId(opened.getTransaction().getProducerId())
                         .setProducerEpoch((short) opened.getTransaction().getEpoch()))
-                .exceptionally(failure -> new InitProducerIdResponseData()
-                        .setProducerEpoch((short) -1)
-                        .setErrorCode(
-                                "timeout".equals(Errors.refusal(failure).facts().get("field"))
-                                        ? KafkaErrors.INVALID_TRANSACTION_TIMEOUT
-                                        : finalIfUnsupported(call.code(failure))));
+                .exceptionallyCompose(failure -> {
+                    Refusal refusal = Errors.refusal(failure);
+                    short code = "timeout".equals(refusal.facts().get("field"))
+                            ? KafkaErrors.INVALID_TRANSACTION_TIMEOUT
+                            : call.code(failure);
+                    return atLevel(isSupported(context), refusal, code)
+                            .thenApply(said -> new InitProducerIdResponseData()
+                                    .setProducerEpoch((short) -1)
+                                    .setErrorCode(said));
+                });
     }
 
     public CompletableFuture<AddPartitionsToTxnResponseData> addPartitions(

@@ -38,17 +38,17 @@ public final class Coordinators {
                     .thenApply(all::addAll);
         }
         return done.thenApply(ok -> {
-                    FindCoordinatorResponseData response = new FindCoordinatorResponseData();
-                    if (version >= SEVERAL_KEYS) {
-                        return response.setCoordinators(all);
-                    }
-                    Coordinator only = all.get(0);
-                    return response.setNodeId(only.nodeId())
-                            .setHost(only.host())
-                            .setPort(only.port())
-                            .setErrorCode(only.errorCode())
-                            .setErrorMessage(only.errorMessage());
-                });
+            FindCoordinatorResponseData response = new FindCoordinatorResponseData();
+            if (version >= SEVERAL_KEYS) {
+                return response.setCoordinators(all);
+            }
+            Coordinator only = all.get(0);
+            return response.setNodeId(only.nodeId())
+                    .setHost(only.host())
+                    .setPort(only.port())
+                    .setErrorCode(only.errorCode())
+                    .setErrorMessage(only.errorMessage());
+        });
     }
 
     /** Has an error if there is no node, or it does not serve Kafka's clients. */
