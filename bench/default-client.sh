@@ -25,25 +25,7 @@ client=kafka
 round=1
 system=none
 
-start() {
-  flush=false
-  case $system in
-    ratis) up_holdfast; servers=$kafka_ports ;;
-    shared) up_shared; servers=$kafka_ports ;;
-    kafka) up_kafka ;;
-    flushing) up_kafka; flush=true ;;
-    *) echo "there is no system $system" >&2; exit 2 ;;
-  esac
-}
-
-stop() {
-  case $system in
-    ratis | shared) down_holdfast ;;
-    kafka | flushing) down_kafka ;;
-  esac
-  system=none
-}
-trap stop EXIT
+trap stop_system EXIT
 trap 'exit 1' INT TERM
 
 # With batch=1, the load changes the partition after each record. The client keeps its own batch size.
@@ -77,11 +59,10 @@ mkdir -p "$results"
 build
 fetch_kafka
 for next in $systems; do
-  system=$next
-  start
+  start_system "$next"
   warm_up
   for one in $workloads; do workload "$one"; done
-  stop
+  stop_system
 done
 "$java" -cp "$classpath" io.holdfast.bench.peer.PeerTable "$results" "$out" \
   "SYSTEMS=\"$systems\" WORKLOADS=\"$workloads\" SECONDS_EACH=$seconds CLIENT_WARM_SECONDS=$client_warm WARM_SECONDS=$warm bench/default-client.sh"

@@ -8,7 +8,10 @@ kafka=$work/kafka
 # Where Kafka's clients find the nodes of up_holdfast.
 kafka_ports=127.0.0.1:23092,127.0.0.1:23102,127.0.0.1:23112
 
+# BENCH_CLASSPATH names the classes of the loads and their libraries, if they are built already.
 build() {
+  classpath=${BENCH_CLASSPATH:-}
+  [ -z "$classpath" ] || return 0
   (cd "$root" && ./holdfast --version >/dev/null &&
     ./mvnw -q -pl bench -am test-compile dependency:build-classpath \
       -Dmdep.includeScope=test -Dmdep.outputFile="$here/target/classpath")
@@ -43,7 +46,10 @@ down_holdfast() {
 }
 
 fetch_kafka() {
-  (cd "$root" && ./mvnw -q -f bench/kafka/pom.xml dependency:copy-dependencies -DoutputDirectory="$kafka/lib")
+  [ -z "$(find "$kafka/lib" -prune -newer "$here/kafka/pom.xml" 2> /dev/null)" ] || return 0
+  rm -rf "$kafka/lib" "$kafka/lib.new"
+  (cd "$root" && ./mvnw -q -f bench/kafka/pom.xml dependency:copy-dependencies -DoutputDirectory="$kafka/lib.new")
+  mv "$kafka/lib.new" "$kafka/lib"
 }
 
 up_kafka() {
@@ -61,6 +67,8 @@ inter.broker.listener.name=PLAINTEXT
 log.dirs=$kafka/node$i/data
 min.insync.replicas=2
 offsets.topic.replication.factor=3
+transaction.state.log.replication.factor=3
+transaction.state.log.min.isr=2
 log.segment.delete.delay.ms=1000
 C
   done
@@ -92,6 +100,27 @@ up_shared() {
 }
 
 down_shared() { down_holdfast; }
+
+# start_system ratis|shared|kafka|flushing: starts it for Kafka's clients. Sets system, servers, pids, and flush for its topics.
+start_system() {
+  system=$1
+  flush=false
+  case $system in
+    ratis) up_holdfast; servers=$kafka_ports ;;
+    shared) up_shared; servers=$kafka_ports ;;
+    kafka) up_kafka ;;
+    flushing) up_kafka; flush=true ;;
+    *) echo "there is no system $system" >&2; exit 2 ;;
+  esac
+}
+
+stop_system() {
+  case $system in
+    ratis | shared) down_holdfast ;;
+    kafka | flushing) down_kafka ;;
+  esac
+  system=none
+}
 
 # load NAME KEY=VALUE...: runs one load on the present system.
 load() {

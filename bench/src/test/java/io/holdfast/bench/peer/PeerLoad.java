@@ -29,10 +29,7 @@ final class PeerLoad {
     private PeerLoad() {}
 
     public static void main(String[] arguments) throws Exception {
-        Map<String, String> given = new HashMap<>();
-        for (String argument : arguments) {
-            given.put(argument.substring(0, argument.indexOf('=')), argument.substring(argument.indexOf('=') + 1));
-        }
+        Map<String, String> given = byKey(arguments);
         LoadShape shape = new LoadShape(
                 given.get("topic"),
                 Integer.parseInt(given.getOrDefault("partitions", "1")),
@@ -73,6 +70,14 @@ final class PeerLoad {
         Files.writeString(Path.of(given.get("out")), result.toJson() + "\n");
         result.summary().forEach(System.out::println);
         System.exit(0); // even if threads of a client still run
+    }
+
+    static Map<String, String> byKey(String[] arguments) {
+        Map<String, String> given = new HashMap<>();
+        for (String argument : arguments) {
+            given.put(argument.substring(0, argument.indexOf('=')), argument.substring(argument.indexOf('=') + 1));
+        }
+        return given;
     }
 
     private static LoadResult run(String load, LoadShape shape, Target target, ProcessCosts costs, boolean delete)

@@ -1,2 +1,2 @@
-/** The same loads on Kafka, for bench/compare.sh. */
+/** The same loads on several systems, and their tables, for the scripts in bench. */
 package io.holdfast.bench.peer;
