@@ -48,20 +48,23 @@ class FixtureWriterTest {
         node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092"));
         try {
             cluster.start(PATIENCE);
-            int level;
             try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                level = client.cluster().describe().featureLevel();
-                new StoredState(level, client, node.host() + ":9092").write();
+                int level = client.cluster().describe().featureLevel();
+                StoredState state = new StoredState(level, client, node.host() + ":9092");
+                state.write();
+                Path fixtures = Files.createDirectories(Path.of("src/test/resources/level-" + level));
+                if (name.equals("ratis-stopped")) {
+                    zip(backUp(node), fixtures.resolve("backup.zip"));
+                }
+                if (level >= 2) {
+                    state.transactions().assertOpen();
+                }
+                if (end.equals("stopped")) {
+                    node.stop(PATIENCE);
+                }
+                node.kill();
+                zip(node.dataDirectory(), fixtures.resolve(name + ".zip"));
             }
-            Path fixtures = Files.createDirectories(Path.of("src/test/resources/level-" + level));
-            if (name.equals("ratis-stopped")) {
-                zip(backUp(node), fixtures.resolve("backup.zip"));
-            }
-            if (end.equals("stopped")) {
-                node.stop(PATIENCE);
-            }
-            node.kill();
-            zip(node.dataDirectory(), fixtures.resolve(name + ".zip"));
         } finally {
             cluster.kill();
         }

@@ -1,10 +1,16 @@
 package io.holdfast.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.Transaction;
+import io.holdfast.client.WriteOutcome;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.Node;
 import java.io.IOException;
@@ -15,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -56,6 +63,10 @@ class FixturesTest {
                             .join()
                             .offset())
                     .isEqualTo(20);
+            if (level >= 2) {
+                state.transactions().assertOpenOneEnds();
+                state.transactions().assertNextOneCommits();
+            }
         }
     }
 
@@ -69,7 +80,35 @@ class FixturesTest {
             CommandRun.output("backup", "verify", backup.toString());
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
 
-            new StoredState(level, client, host + ":9092").assertRecordsAndGroups();
+            StoredState state = new StoredState(level, client, host + ":9092");
+            state.assertRecordsAndGroups();
+            if (level >= 2) {
+                state.transactions().assertNextOneCommits();
+            }
+        }
+    }
+
+    @Test
+    void shouldRefuseTransactionsUntilTheClusterIsUpgraded() throws Exception {
+        try (Node node = OneNode.start(unzip(1, "shared-stopped"), host, "partitions.engine=shared");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            assertThatThrownBy(() -> client.newTransactionalProducer("shop"))
+                    .hasMessageContainingAll("a transaction needs feature level 2", "run holdfast cluster upgrade")
+                    .isInstanceOfSatisfying(HoldfastException.class, refusal -> {
+                        assertThat(refusal.reason()).isEqualTo(ErrorReason.INVALID_REQUEST);
+                        assertThat(refusal.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+                    });
+
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
+
+            client.topics().create("receipts", 1, 1);
+            try (Producer shop = client.newTransactionalProducer("shop");
+                    Transaction transaction = shop.beginTransaction()) {
+                transaction.send(ProducerRecord.of("receipts", null, "first".getBytes(UTF_8)));
+                transaction.commit();
+            }
+            StoredTransactions.awaitNoneActive(client);
+            assertThat(StoredState.values(client, "receipts")).containsExactly("first");
         }
     }
 

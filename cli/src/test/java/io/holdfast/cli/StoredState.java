@@ -59,6 +59,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
             .kafkaSettings(Map.of("segment.ms", "60000"))
             .build();
 
+    /** From level 2 on, a transaction stays open until the client is closed. */
     void write() throws ExecutionException, InterruptedException {
         client.topics().create("orders", TopicConfig.builder().dedupWindow(LONG).build());
         client.topics().create("reminders", 1, 1);
@@ -79,6 +80,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         client.security().grant(List.of(PERMISSION));
         if (level >= 2) {
             writeLevel2();
+            transactions().write();
         }
     }
 
@@ -117,13 +119,17 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         }
     }
 
+    StoredTransactions transactions() {
+        return new StoredTransactions(client, kafka);
+    }
+
     private Map<String, Object> kafkaSettings() {
         return Map.of("bootstrap.servers", kafka);
     }
 
     /** Checks what a backup contains. */
     void assertRecordsAndGroups() {
-        assertThat(values("orders"))
+        assertThat(values(client, "orders"))
                 .containsExactlyElementsOf(
                         IntStream.range(0, RECORDS).mapToObj(i -> "order " + i).toList());
         assertThat(client.topics().get("orders").config().dedupWindow()).isEqualTo(LONG);
@@ -140,10 +146,11 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         assertReminder();
         if (level >= 2) {
             assertThat(client.topics().get("clicks").config()).isEqualTo(OF_CLICKS);
-            assertThat(values("clicks")).containsExactly("click");
+            assertThat(values(client, "clicks")).containsExactly("click");
             assertThat(client.consumerGroups().describe("shop:web").partitions())
                     .map(partition -> partition.committed())
                     .containsExactly(1L);
+            transactions().assertOnlyCommitted();
         }
     }
 
@@ -154,7 +161,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
                 .list("reminders", "", 10)
                 .records()
                 .forEach(one -> found.add(new String(one.record().value(), UTF_8)));
-        assertThat(found.isEmpty() ? values("reminders") : found).containsExactly("reminder");
+        assertThat(found.isEmpty() ? values(client, "reminders") : found).containsExactly("reminder");
     }
 
     /** Checks what only a data directory contains. */
@@ -182,7 +189,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         return client.queueGroups().explain(ORDERS, offset, "mail");
     }
 
-    private List<String> values(String topic) {
+    static List<String> values(HoldfastClient client, String topic) {
         List<String> values = new ArrayList<>();
         try (Reader reader = client.newReader(ReaderSettings.of(topic))) {
             reader.forEach(record -> values.add(new String(record.value(), UTF_8)));

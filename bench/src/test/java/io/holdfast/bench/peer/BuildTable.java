@@ -29,7 +29,8 @@ final class BuildTable {
                 | load | this, CPU ms per MB | other | difference | least and greatest | this, MB/s | other | failed records |
                 |---|---|---|---|---|---|---|---|
                 """, Runtime.getRuntime().availableProcessors(), arguments[1]);
-        Results.read(Path.of(arguments[0])).forEach((load, builds) -> row(load, builds.get("this"), builds.get("other")));
+        Results.read(Path.of(arguments[0]))
+                .forEach((load, builds) -> row(load, builds.get("this"), builds.get("other")));
     }
 
     private static void row(String load, List<JsonNode> ours, List<JsonNode> others) {

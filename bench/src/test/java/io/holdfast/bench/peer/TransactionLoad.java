@@ -85,7 +85,9 @@ final class TransactionLoad {
                 new ByteArraySerializer())) {
             TransactionLoad load = new TransactionLoad(
                     producer,
-                    Arrays.stream(given.get("pids").split(",")).map(Long::valueOf).toList());
+                    Arrays.stream(given.get("pids").split(","))
+                            .map(Long::valueOf)
+                            .toList());
             load.warmUp(workloads, seconds(given.get("warm")));
             for (Workload workload : workloads) {
                 load.commitFor(workload, seconds(given.get("lead")));
@@ -159,7 +161,8 @@ final class TransactionLoad {
         return pids.stream()
                 .mapToLong(pid -> ProcessHandle.of(pid)
                         .flatMap(process -> process.info().totalCpuDuration())
-                        .orElseThrow(() -> new IllegalStateException("the server with process id " + pid + " has ended"))
+                        .orElseThrow(
+                                () -> new IllegalStateException("the server with process id " + pid + " has ended"))
                         .toMillis())
                 .sum();
     }
@@ -178,7 +181,8 @@ final class TransactionLoad {
             long read = 0;
             while (all.stream().anyMatch(partition -> reader.position(partition) < ends.get(partition))) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new IllegalStateException("the reader has not reached " + ends + " after " + read + " records");
+                    throw new IllegalStateException(
+                            "the reader has not reached " + ends + " after " + read + " records");
                 }
                 read += reader.poll(Duration.ofMillis(200)).count();
             }
