@@ -17,7 +17,16 @@ final class ConsumerGroupTicker implements AutoCloseable {
 
     ConsumerGroupTicker(ClusterState state, Executor executor, ScheduledExecutorService timer) {
         this.state = state;
-        rounds = new RepeatedTask(this::tick, () -> !state.openReplicas().isEmpty(), TICK_MS, executor, timer);
+        rounds = new RepeatedTask(this::tick, this::hasWork, TICK_MS, executor, timer);
+    }
+
+    private boolean hasWork() {
+        for (PartitionReplica replica : state.openReplicas()) {
+            if (replica.consumerGroups().isActive()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void tick() {

@@ -34,9 +34,18 @@ final class QueueTicker implements AutoCloseable {
         this.mover = mover;
         this.metrics = metrics;
         rounds = List.of(
-                new RepeatedTask(this::tick, () -> !state.openReplicas().isEmpty(), TICK_MS, executor, timer),
+                new RepeatedTask(this::tick, this::hasWork, TICK_MS, executor, timer),
                 new RepeatedTask(gateRound, GATE_ROUND_MS, executor, timer),
                 new RepeatedTask(this::watch, WATCH_MS, executor, timer));
+    }
+
+    private boolean hasWork() {
+        for (PartitionReplica replica : state.openReplicas()) {
+            if (replica.queues().isActive()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void tick() {
