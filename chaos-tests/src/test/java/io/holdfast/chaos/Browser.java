@@ -60,6 +60,7 @@ final class Browser implements AutoCloseable {
                                     List.of(
                                             "--headless=new",
                                             "--no-sandbox",
+                                            "--disable-gpu", // it would be emulated
                                             "--disable-dev-shm-usage",
                                             "--hide-scrollbars")))));
             driver.manage().window().setSize(new Dimension(1280, 900));
@@ -125,10 +126,7 @@ final class Browser implements AutoCloseable {
     void click(String name) {
         RunningCluster.await("the button '" + name + "'", RunningCluster.PATIENCE, () -> {
             try {
-                boolean isAsked =
-                        !driver.findElements(By.cssSelector("dialog[open]")).isEmpty();
-                for (WebElement element : driver.findElements(By.cssSelector(
-                        isAsked ? "dialog[open] button, dialog[open] summary" : "main button, main a"))) {
+                for (WebElement element : buttonsLike(name)) {
                     if (element.isDisplayed()
                             && element.isEnabled()
                             && element.getText().equals(name)) {
@@ -141,6 +139,16 @@ final class Browser implements AutoCloseable {
             }
             return false;
         });
+    }
+
+    /** The page narrows down the buttons, because each question about an element is a costly call of the driver. */
+    @SuppressWarnings("unchecked")
+    private List<WebElement> buttonsLike(String name) {
+        return (List<WebElement>) driver.executeScript("""
+                const letters = (text) => text.replace(/\\s/g, '').toLowerCase();
+                const buttons = document.querySelector('dialog[open]')
+                  ? 'dialog[open] button, dialog[open] summary' : 'main button, main a';
+                return [...document.querySelectorAll(buttons)].filter((one) => letters(one.innerText ?? one.textContent).includes(letters(arguments[0])));""", name);
     }
 
     /** Waits for an input, and replaces its text. */
