@@ -1,13 +1,6 @@
 package io.holdfast.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.holdfast.cli.Output;
 import io.holdfast.cli.local.LocalCluster;
-import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.HoldfastException;
-import io.holdfast.client.Producer;
-import io.holdfast.client.ProducerRecord;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,16 +11,29 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An archive of loaded classes that all nodes of the tests share (class data sharing of the JVM). With it, a node needs two thirds of the
- * processor time to start. Tests also work without it.
+ * An archive of loaded classes that the nodes and commands of the tests share (class data sharing of the JVM). With it, a node needs two
+ * thirds of the processor time to start. Tests also work without it.
  */
 public final class NodeArchive {
+    /**
+     * JVM options of a process that runs only for seconds. The optimizing compiler and a concurrent collector would take more time than they
+     * save. The simple compiler begins early, because it costs less than the interpreter.
+     */
+    public static final List<String> SHORT_RUN = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:CompileThresholdScaling=0.4",
+            "-XX:ReservedCodeCacheSize=128m",
+            "-XX:-UseG1GC",
+            "-XX:+UseSerialGC",
+            "-Dio.netty.jfr.enabled=false");
+
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     /** Folder in which test processes share archives. Empty: each process creates its own. */
     private static final String SHARED = System.getProperty("holdfast.class-archives", "");
@@ -43,27 +49,36 @@ public final class NodeArchive {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** JVM options of a node. The first call creates the archive, which takes some seconds. */
-    public static synchronized List<String> options(List<String> jvmOptions) throws IOException {
+    /** The whole class path with the jars first. A JVM uses the archive only if its class path begins with them. */
+    public static String classPath() {
+        return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+                .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** JVM options that use the archive. The first call creates it, which takes some seconds. */
+    public static synchronized List<String> options() throws IOException {
         List<String> known = options;
         if (known == null) {
-            Path archive = SHARED.isEmpty() ? ofThisProcess(jvmOptions) : shared(Path.of(SHARED), jvmOptions);
-            known = Files.exists(archive) ? List.of("-XX:SharedArchiveFile=" + archive) : List.of();
+            Path archive = SHARED.isEmpty() ? ofThisProcess() : shared(Path.of(SHARED));
+            known = Files.exists(archive)
+                    ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off")
+                    : List.of();
             options = known;
         }
         return known;
     }
 
-    private static Path ofThisProcess(List<String> jvmOptions) throws IOException {
+    private static Path ofThisProcess() throws IOException {
         Path archive = Files.createTempFile("holdfast-test-classes-", ".jsa");
         Files.delete(archive);
         archive.toFile().deleteOnExit();
-        make(archive, jvmOptions);
+        make(archive);
         return archive;
     }
 
     /** The first process creates the archive, and the others wait for it. Other jars have another archive. */
-    private static Path shared(Path folder, List<String> jvmOptions) throws IOException {
+    private static Path shared(Path folder) throws IOException {
         Files.createDirectories(folder);
         Path archive = folder.resolve("classes-" + Long.toHexString(fingerprint()) + ".jsa");
         try (FileChannel lock =
@@ -72,7 +87,7 @@ public final class NodeArchive {
             if (held.isValid() && !Files.exists(archive)) {
                 Path unfinished = folder.resolve("unfinished.jsa");
                 Files.deleteIfExists(unfinished);
-                make(unfinished, jvmOptions);
+                make(unfinished);
                 if (Files.exists(unfinished)) {
                     Files.move(unfinished, archive);
                 }
@@ -92,28 +107,30 @@ public final class NodeArchive {
         return sum;
     }
 
-    /** Runs a single node that executes some operations of each kind and stops. */
-    private static void make(Path archive, List<String> jvmOptions) throws IOException {
+    /** Leaves no file if the training does not end in time. */
+    private static void make(Path archive) throws IOException {
         Path folder = Files.createTempDirectory("holdfast-test-");
-        LocalCluster one = LocalCluster.createOnFreePorts(folder, 1, List.of());
-        one.setClassPath(jars());
-        List<String> all = new ArrayList<>(jvmOptions);
-        all.add("-XX:ArchiveClassesAtExit=" + archive);
-        one.setMoreJvmOptions(all);
-        try {
-            one.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(String.join(",", one.addresses()));
-                    Producer producer = client.newProducer()) {
-                client.topics().create("t", 1, 1);
-                producer.send(ProducerRecord.of("t", "k".getBytes(UTF_8), "v".getBytes(UTF_8)))
-                        .join();
-            } catch (HoldfastException | CompletionException e) {
-                Output.error("the machine is slow: an archive without all classes has to do: " + e.getMessage());
-            }
-            one.node(1).stop(PATIENCE); // it writes the archive when it ends
-        } finally {
-            one.kill();
-            LocalCluster.deleteTree(folder);
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(SHORT_RUN);
+        command.addAll(List.of(
+                "-Xmx512m",
+                "-XX:ArchiveClassesAtExit=" + archive,
+                "-Dlogback.configurationFile=holdfast-logback.xml",
+                "-cp",
+                jars(),
+                ArchiveTraining.class.getName(),
+                folder.toString()));
+        Process training = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        training.onExit()
+                .completeOnTimeout(training, PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        if (training.destroyForcibly().onExit().join().exitValue() != 0) {
+            Files.deleteIfExists(archive);
         }
+        LocalCluster.deleteTree(folder);
     }
 }

@@ -19,12 +19,9 @@ public final class TestCluster extends RunningCluster {
             "  log-segment-size: 16KiB",
             "  log-entries-kept: 50");
 
-    /**
-     * JVM options of the nodes. Without the optimizing compiler, because nodes of tests run only for seconds, and compiling would take
-     * longer than it saves. Empty: the same as in production.
-     */
-    private static final String NODE_JVM = System.getProperty(
-            "holdfast.node-jvm", "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -Dio.netty.jfr.enabled=false");
+    /** JVM options of the nodes. Empty: the same as in production. */
+    private static final String NODE_JVM =
+            System.getProperty("holdfast.node-jvm", String.join(" ", NodeArchive.SHORT_RUN));
 
     private final LocalCluster cluster;
 
@@ -39,7 +36,7 @@ public final class TestCluster extends RunningCluster {
         TestCluster started = new TestCluster(LocalCluster.createOnFreePorts(folder, nodes, extraYaml));
         List<String> jvm = new ArrayList<>(
                 NODE_JVM.isBlank() ? List.of() : List.of(NODE_JVM.trim().split("\\s+")));
-        jvm.addAll(NodeArchive.options(jvm));
+        jvm.addAll(NodeArchive.options());
         started.cluster.setClassPath(NodeArchive.jars());
         started.cluster.setMoreJvmOptions(jvm);
         boolean up = false;

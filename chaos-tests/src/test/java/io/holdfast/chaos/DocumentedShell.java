@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 /** A shell in a folder of its own, in which {@code holdfast} is the code under test. One thread. */
 final class DocumentedShell implements AutoCloseable {
     private static final Pattern EXPORT = Pattern.compile("export (\\w+)=(\\S+)");
+    private static final String ARCHIVE = "-XX:SharedArchiveFile=";
     private static final long MINUTES_MAX = 5;
     private static final long STOP_SECONDS = 5;
 
@@ -57,10 +58,25 @@ final class DocumentedShell implements AutoCloseable {
         this.folder = folder;
         environment.put(
                 "JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        environment.put("JARS", System.getProperty("java.class.path"));
+        environment.put("JARS", NodeArchive.classPath());
         environment.put("PATH", folder + File.pathSeparator + System.getenv("PATH"));
         environment.put("XDG_CONFIG_HOME", folder.resolve("config").toString()); // for contexts
-        install("holdfast", "-Dlogback.configurationFile=holdfast-logback.xml -cp \"$JARS\" " + Main.class.getName());
+        install(
+                "holdfast",
+                archiveOptions() + " -Dlogback.configurationFile=holdfast-logback.xml -cp \"$JARS\" "
+                        + Main.class.getName());
+    }
+
+    /** As the launcher does, they also name the archive of classes for the nodes that a command starts. */
+    private static String archiveOptions() throws IOException {
+        List<String> options = new ArrayList<>();
+        for (String option : NodeArchive.options()) {
+            options.add("'" + option + "'");
+            if (option.startsWith(ARCHIVE)) {
+                options.add("'-Dholdfast.class-archive=" + option.substring(ARCHIVE.length()) + "'");
+            }
+        }
+        return String.join(" ", options);
     }
 
     /** Adds a command that runs Java with these arguments, followed by its own. */

@@ -54,7 +54,8 @@ class KafkaSuitesIT {
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "-Dholdfast.jars=" + System.getProperty("java.class.path"),
+                "-Dholdfast.jars=" + NodeArchive.jars(),
+                "-Dholdfast.cluster-jvm=" + String.join("\n", NodeArchive.options()),
                 "-Dholdfast.logs=" + logs,
                 "-cp", // our classes take the place of Kafka's, so they come first
                 BUILT.resolve("classes") + File.pathSeparator + BUILT.resolve("lib") + File.separator + "*",

@@ -52,6 +52,8 @@ public final class S3Server implements Closeable {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-DLOG_LEVEL=warn",
                         "-cp",
                         libraries + File.separator + "*",

@@ -20,6 +20,10 @@ final class HoldfastCluster implements AutoCloseable {
     /** The jars of Holdfast. */
     private static final String CLASS_PATH = System.getProperty("holdfast.jars");
 
+    /** Further options of the cluster's JVM, one in each line. */
+    private static final List<String> JVM_OPTIONS =
+            System.getProperty("holdfast.cluster-jvm", "").lines().toList();
+
     private static final Path LOGS = Path.of(System.getProperty("holdfast.logs"));
 
     private final Process process;
@@ -41,11 +45,9 @@ final class HoldfastCluster implements AutoCloseable {
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=holdfast-logback.xml",
-                "-cp",
-                CLASS_PATH,
-                MAIN,
-                Integer.toString(nodes)));
+                "-Dlogback.configurationFile=holdfast-logback.xml"));
+        command.addAll(JVM_OPTIONS);
+        command.addAll(List.of("-cp", CLASS_PATH, MAIN, Integer.toString(nodes)));
         command.addAll(settings);
         File log = LOGS.resolve("cluster-" + nodes + String.join("-", settings) + ".log")
                 .toFile();

@@ -127,7 +127,7 @@ final class ChaosRunCommand implements Callable<Integer> {
                     "Namespaces and containers are not available. Nodes run as processes, and scenarios that need more"
                             + " are skipped.");
         }
-        List<String> archive = NodeArchive.options(OneScenario.JVM_OPTIONS);
+        List<String> archive = NodeArchive.options();
         Output.line(String.format(
                 Locale.ROOT,
                 "%-20s %-8s %8s %7s %8s %9s  %s",
@@ -181,12 +181,14 @@ final class ChaosRunCommand implements Callable<Integer> {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(argument -> !argument.startsWith("-agent") && !argument.startsWith("-javaagent"))
+                .filter(argument -> !argument.startsWith("-XX:AOTCache")) // a JVM refuses it beside the archive
                 .forEach(command::add);
-        command.addAll(OneScenario.JVM_OPTIONS);
+        command.addAll(NodeArchive.SHORT_RUN);
+        command.addAll(archive);
         if (smoke) {
             command.add("-D" + Workload.REST_PROPERTY + "=" + SMOKE_REST_MS);
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), OneScenario.class.getName()));
+        command.addAll(List.of("-cp", NodeArchive.classPath(), OneScenario.class.getName()));
         command.addAll(List.of(
                 scenario.name(),
                 own.toString(),

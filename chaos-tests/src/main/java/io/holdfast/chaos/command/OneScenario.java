@@ -29,10 +29,6 @@ import java.util.Map;
 final class OneScenario {
     static final int EXIT_LEFT_OUT = 4;
 
-    /** The nodes run only for seconds. The optimizing compiler and a concurrent collector would take more time than they save. */
-    static final List<String> JVM_OPTIONS =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:+UseSerialGC", "-Dio.netty.jfr.enabled=false");
-
     private static final int FIXED_ARGUMENTS = 5;
 
     private OneScenario() {}
@@ -40,7 +36,7 @@ final class OneScenario {
     public static void main(String[] args) throws IOException {
         Scenario scenario = Scenarios.find(args[0]).orElseThrow();
         Path folder = Path.of(args[1]);
-        List<String> jvm = new ArrayList<>(JVM_OPTIONS);
+        List<String> jvm = new ArrayList<>(NodeArchive.SHORT_RUN);
         jvm.addAll(Arrays.asList(args).subList(FIXED_ARGUMENTS, args.length));
         Runner runner = new Runner(
                 (where, what) -> layOut(where, what, args[4], jvm),
