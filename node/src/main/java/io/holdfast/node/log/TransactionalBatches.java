@@ -52,6 +52,7 @@ final class TransactionalBatches {
         // The permission for the transactional id protects the producer, and several users may have it.
         return gate.write(
                 context,
+                "Publish",
                 transaction,
                 group,
                 stamp ->

@@ -98,6 +98,7 @@ final class LocalQueues {
         }
         return transactions.write(
                 context,
+                "Settle",
                 request.getTransaction(),
                 queues.group(),
                 stamp ->

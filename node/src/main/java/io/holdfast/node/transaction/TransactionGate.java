@@ -42,15 +42,17 @@ public final class TransactionGate {
     /**
      * Runs a write with the stamp of its transaction. The writes of one transaction to one participant begin in the order of the calls.
      *
+     * @param call that the write is part of, for the audit log
      * @param write gives the stamp to the participant, and fails with TRANSACTION_NOT_OPEN if the participant refuses it
      * @throws Refusal if the caller may not use the transactional id, or the request is not valid
      */
     public <T> CompletableFuture<T> write(
             RequestContext context,
+            String call,
             TransactionRef transaction,
             GroupId participant,
             Function<TransactionStamp, CompletableFuture<T>> write) {
-        EnlistRequest.Builder request = request(context, transaction, participant);
+        EnlistRequest.Builder request = request(context, call, transaction, participant);
         return run(request, participant, () -> knownOrEnlisted(request.build(), participant), write);
     }
 
@@ -61,13 +63,14 @@ public final class TransactionGate {
             GroupId shard,
             String consumerGroup,
             Function<TransactionStamp, CompletableFuture<T>> write) {
-        EnlistRequest.Builder request = request(context, transaction, shard);
+        EnlistRequest.Builder request = request(context, "CommitOffsets", transaction, shard);
         request.getEnlistBuilder().addConsumerGroups(consumerGroup);
         return run(request, shard, () -> enlisted(request.build()), write);
     }
 
-    private EnlistRequest.Builder request(RequestContext context, TransactionRef transaction, GroupId participant) {
-        node.access().check(context, "AddParticipants", Need.producer(Action.ACTION_PUBLISH, transaction.getId()));
+    private EnlistRequest.Builder request(
+            RequestContext context, String call, TransactionRef transaction, GroupId participant) {
+        node.access().check(context, call, Need.producer(Action.ACTION_PUBLISH, transaction.getId()));
         coordinators.check(transaction.getId());
         return EnlistRequest.newBuilder()
                 .setTransaction(TransactionOperations.checked(transaction))
