@@ -11,8 +11,8 @@ import java.time.Duration;
 public record TransactionLimits(Duration timeoutMax, int idsPerShard, Duration idleExpiry) {
     static TransactionLimits of(SettingValues read) {
         Duration timeoutMax = read.duration(Setting.TRANSACTIONS_TIMEOUT_MAX);
-        if (timeoutMax.compareTo(Duration.ofSeconds(1)) < 0 || timeoutMax.compareTo(Duration.ofDays(1)) > 0) {
-            throw new ConfigException("transactions.timeout-max must be from 1s to 24h");
+        if (timeoutMax.compareTo(Duration.ofSeconds(1)) < 0 || timeoutMax.compareTo(Duration.ofDays(30)) > 0) {
+            throw new ConfigException("transactions.timeout-max must be from 1s to 720h");
         }
         return new TransactionLimits(
                 timeoutMax,

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.transaction;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.node.gateway.GatewayContext;
@@ -76,7 +77,7 @@ public final class KafkaTransactionViews {
                 .setTransactionState(state(one))
                 .setProducerId(one.getProducerId())
                 .setProducerEpoch((short) one.getEpoch())
-                .setTransactionTimeoutMs((int) Durations.toMillis(one.getTimeout()))
+                .setTransactionTimeoutMs(Ints.saturatedCast(Durations.toMillis(one.getTimeout())))
                 .setTransactionStartTimeMs(one.hasBeginTime() ? Timestamps.toMillis(one.getBeginTime()) : -1);
         for (TopicPartition partition : found.getPartitionsList()) {
             TopicData topic = description.topics().find(partition.getTopic());
