@@ -30,6 +30,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -92,6 +93,22 @@ class KafkaAdminIT extends KafkaCluster {
                 .get(topic(topic))
                 .get(name)
                 .value();
+    }
+
+    /** The client joins the lists of all nodes. Leaders can change between their answers. */
+    @Test
+    void shouldListEachTransactionalIdOnce() throws Exception {
+        List<String> ids = List.of("copier-1", "copier-2", "copier-3");
+        admin.fenceProducers(ids).all().get();
+
+        TestCluster.await(
+                "a list with each id once",
+                TestCluster.PATIENCE,
+                () -> admin.listTransactions().all().toCompletionStage().toCompletableFuture().join().stream()
+                        .map(TransactionListing::transactionalId)
+                        .sorted()
+                        .toList()
+                        .equals(ids));
     }
 
     @Test

@@ -17,6 +17,7 @@ final class KafkaPrograms {
             Map.entry("kafka-get-offsets.sh", TOOLS + "GetOffsetShell"),
             Map.entry("kafka-log-dirs.sh", TOOLS + "LogDirsCommand"),
             Map.entry("kafka-topics.sh", TOOLS + "TopicCommand"),
+            Map.entry("kafka-transactions.sh", TOOLS + "TransactionsCommand"),
             Map.entry("kafka-storage.sh", "kafka.tools.StorageTool"),
             Map.entry("kafka-server-start.sh", "kafka.Kafka"),
             Map.entry("connect-distributed.sh", "org.apache.kafka.connect.cli.ConnectDistributed"),

@@ -33,6 +33,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -51,6 +52,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
@@ -463,6 +465,51 @@ class KafkaSecurityIT extends HealthyCluster {
             socket.setSoTimeout((int) TestCluster.PATIENCE.toMillis());
             socket.getOutputStream().write(new byte[] {0, 2, 0, 0, 0, 18}); // 128 KiB will follow
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void shouldNameThePermissionThatATransactionLacks() throws Exception {
+        client.topics().create("copies", 1, 1);
+        client.security().createUser("warden", PASSWORD, List.of("administrator"));
+        grant(Action.DESCRIBE, Permission.ResourceType.TOPIC, "copies");
+        Map<String, Object> settings = as("billing", PASSWORD);
+        settings.putAll(Map.of("transactional.id", "copier-1", "transaction.timeout.ms", 900_000));
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            assertThatThrownBy(producer::initTransactions).isInstanceOf(TransactionalIdAuthorizationException.class);
+        }
+
+        AclBinding write = new AclBinding(
+                new ResourcePattern(ResourceType.TRANSACTIONAL_ID, "copier-", PatternType.PREFIXED),
+                new AccessControlEntry("User:billing", "*", AclOperation.WRITE, AclPermissionType.ALLOW));
+        try (Admin warden = Admin.create(as("warden", PASSWORD));
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            warden.createAcls(List.of(write)).all().get();
+            assertThat(warden.describeAcls(write.toFilter()).values().get()).containsExactly(write);
+            producer.initTransactions();
+
+            producer.beginTransaction();
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("copies", "value"))
+                            .get())
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+            producer.abortTransaction();
+
+            producer.beginTransaction();
+            @SuppressWarnings("removal")
+            ConsumerGroupMetadata foreign = new ConsumerGroupMetadata("foreign");
+            assertThatThrownBy(() -> producer.sendOffsetsToTransaction(
+                            Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)), foreign))
+                    .isInstanceOf(GroupAuthorizationException.class);
+            producer.abortTransaction();
+
+            grant(Action.PUBLISH, Permission.ResourceType.TOPIC, "copies");
+            warden.deleteAcls(List.of(write.toFilter())).all().get();
+            producer.beginTransaction();
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("copies", "value"))
+                            .get())
+                    .hasCauseInstanceOf(TransactionalIdAuthorizationException.class);
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,11 +43,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Transactions of Kafka's Java clients. Each test has a name for its topic, its group and its transactional id. */
+/**
+ * Transactions of Kafka's clients. Each test has a name for its topic, its group and its transactional id. There is one node, because members
+ * of classic groups and kafkajs rightly fail a transaction if a coordinator moves.
+ */
 @Tag("both-engines")
 class TransactionKafkaIT extends KafkaCluster {
     private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
@@ -68,7 +73,7 @@ class TransactionKafkaIT extends KafkaCluster {
 
     @BeforeAll
     static void start() throws IOException {
-        shareForKafka(3, List.of());
+        shareForKafka(1, List.of());
         admin = Admin.create(settings(Map.of()));
     }
 
@@ -82,13 +87,14 @@ class TransactionKafkaIT extends KafkaCluster {
         name = "test-" + ++tests;
         first = new TopicPartition(name, 0);
         second = new TopicPartition(name, 1);
-        client.topics().create(name, 2, 3);
+        client.topics().create(name, 2, 1);
     }
 
     @ParameterizedTest
     @EnumSource
     void shouldShowOnlyCommittedRecords(Protocol protocol) throws Exception {
         try (KafkaProducer<String, String> producer = open(protocol)) {
+            int epoch = describe().producerEpoch();
             for (String value : List.of("a", "aborted", "b")) {
                 begin(producer, value);
                 write(producer, second, value);
@@ -98,7 +104,7 @@ class TransactionKafkaIT extends KafkaCluster {
                     producer.commitTransaction();
                 }
             }
-            assertThat(describe().producerEpoch()).isEqualTo(protocol == Protocol.OLD ? 0 : 3);
+            assertThat(describe().producerEpoch()).isEqualTo(protocol == Protocol.OLD ? epoch : epoch + 3);
             awaitState(TransactionState.COMPLETE_COMMIT);
             begin(producer, "open");
 
@@ -303,6 +309,9 @@ class TransactionKafkaIT extends KafkaCluster {
         assertThatThrownBy(this::describe).hasRootCauseInstanceOf(TransactionalIdNotFoundException.class);
         try (KafkaProducer<String, String> producer = open(Protocol.NEW)) {
             assertThat(describe().state()).isEqualTo(TransactionState.EMPTY);
+            assertThat(describe().producerEpoch())
+                    .as("Flink knows an unused id by this")
+                    .isZero();
             begin(producer, "a");
             producer.commitTransaction();
             begin(producer, "open");
@@ -317,14 +326,10 @@ class TransactionKafkaIT extends KafkaCluster {
                 assertThat(one.currentTransactionStartOffset()).hasValue(1);
             });
 
-            // Each node lists the ids that it coordinates, and leaders can change between their answers.
-            TestCluster.await(
-                    "the id to be listed once",
-                    TestCluster.PATIENCE,
-                    () -> list(new ListTransactionsOptions()
-                                    .filterProducerIds(List.of(open.producerId()))
-                                    .filterStates(List.of(TransactionState.ONGOING)))
-                            .equals(List.of(name)));
+            assertThat(list(new ListTransactionsOptions()
+                            .filterProducerIds(List.of(open.producerId()))
+                            .filterStates(List.of(TransactionState.ONGOING))))
+                    .containsExactly(name);
             assertThat(list(new ListTransactionsOptions().filterStates(List.of(TransactionState.EMPTY))))
                     .doesNotContain(name);
             assertThat(list(new ListTransactionsOptions().filterOnDuration(3_600_000)))
@@ -339,6 +344,16 @@ class TransactionKafkaIT extends KafkaCluster {
                     .hasRootCauseInstanceOf(InvalidProducerEpochException.class);
             assertThat(describe().state()).isEqualTo(TransactionState.ONGOING);
         }
+    }
+
+    @Test
+    void shouldServeKafkajs(@TempDir Path folder) throws Exception {
+        new KafkaScripts(cluster, folder).runNodeJs("kafkajs-transactions.js");
+    }
+
+    @Test
+    void shouldServeLibrdkafkaAndKafkaPython(@TempDir Path folder) throws Exception {
+        new KafkaScripts(cluster, folder).runPython("python_transactions.py", "kafka, confluent_kafka");
     }
 
     @Tag("slow")

@@ -14,6 +14,9 @@ interface Gateway extends AutoCloseable {
     /** A member of a consumer group that owns the partition of a topic. */
     record Member(String group, String topic, String id, long epoch) {}
 
+    /** The transaction that a transactional id has or begins next. */
+    record Transaction(String id, long producerId, int epoch) {}
+
     void createTopic(String topic, int partitions);
 
     int partitions(String topic);
@@ -51,6 +54,16 @@ interface Gateway extends AutoCloseable {
     void seekQueue(String topic, String group, long offset);
 
     void deleteQueue(String topic, String group);
+
+    Transaction openTransactionalId(String id);
+
+    void publishIn(Transaction transaction, String topic, String value);
+
+    void commitTransaction(Transaction transaction);
+
+    void abortTransaction(Transaction transaction);
+
+    boolean hasOpenTransaction(String id);
 
     void setPassword(String user, String password);
 

@@ -145,7 +145,7 @@ class GatewaysIT {
     /** Every permission for the scene that does not include the missing one. */
     private static List<Permission> allBut(Need missing, String user, String name) {
         List<Permission> others = new ArrayList<>();
-        for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)) {
+        for (ResourceType type : ResourceType.values()) {
             for (Action action : Action.values()) {
                 if (type != missing.type() || (action != missing.action() && missing.action() != Action.DESCRIBE)) {
                     others.add(new Need(action, type).of(user, name));

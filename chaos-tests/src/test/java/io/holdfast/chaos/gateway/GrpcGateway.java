@@ -18,8 +18,10 @@ import io.grpc.stub.MetadataUtils;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.v1.AbortTransactionRequest;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CommitOffsetsRequest;
+import io.holdfast.v1.CommitTransactionRequest;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.DeleteConsumerGroupRequest;
@@ -27,6 +29,7 @@ import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.DeleteTopicRequest;
 import io.holdfast.v1.DescribeConsumerGroupRequest;
 import io.holdfast.v1.DescribeQueueGroupRequest;
+import io.holdfast.v1.DescribeTransactionRequest;
 import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.GrantPermissionsRequest;
 import io.holdfast.v1.HeartbeatRequest;
@@ -36,6 +39,7 @@ import io.holdfast.v1.ListTopicsRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.OffsetCommit;
+import io.holdfast.v1.OpenTransactionalIdRequest;
 import io.holdfast.v1.Ownership;
 import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Permission;
@@ -55,6 +59,9 @@ import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.TopicServiceGrpc;
+import io.holdfast.v1.TransactionRef;
+import io.holdfast.v1.TransactionServiceGrpc;
+import io.holdfast.v1.TransactionState;
 import io.holdfast.v1.TrimTopicRequest;
 import io.holdfast.v1.UpdateTopicRequest;
 import io.holdfast.v1.UpdateUserRequest;
@@ -316,6 +323,68 @@ final class GrpcGateway implements Gateway {
                         .setTopic(topic)
                         .setName(group)
                         .build());
+    }
+
+    @Override
+    public Transaction openTransactionalId(String id) {
+        TransactionRef opened = call(
+                        TransactionServiceGrpc.getOpenTransactionalIdMethod(),
+                        OpenTransactionalIdRequest.newBuilder()
+                                .setId(id)
+                                .setTimeout(Durations.fromMinutes(15))
+                                .build())
+                .getTransaction();
+        return new Transaction(id, opened.getProducerId(), opened.getEpoch());
+    }
+
+    private static TransactionRef.Builder ref(Transaction transaction) {
+        return TransactionRef.newBuilder()
+                .setId(transaction.id())
+                .setProducerId(transaction.producerId())
+                .setEpoch(transaction.epoch());
+    }
+
+    @Override
+    public void publishIn(Transaction transaction, String topic, String value) {
+        check(call(
+                        LogServiceGrpc.getPublishMethod(),
+                        PublishRequest.newBuilder()
+                                .setTopic(topic)
+                                .setTransaction(ref(transaction))
+                                .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8(value)))
+                                .build())
+                .getResults(0)
+                .getError());
+    }
+
+    @Override
+    public void commitTransaction(Transaction transaction) {
+        call(
+                TransactionServiceGrpc.getCommitTransactionMethod(),
+                CommitTransactionRequest.newBuilder()
+                        .setTransaction(ref(transaction))
+                        .build());
+    }
+
+    @Override
+    public void abortTransaction(Transaction transaction) {
+        call(
+                TransactionServiceGrpc.getAbortTransactionMethod(),
+                AbortTransactionRequest.newBuilder()
+                        .setTransaction(ref(transaction))
+                        .build());
+    }
+
+    @Override
+    public boolean hasOpenTransaction(String id) {
+        return call(
+                                TransactionServiceGrpc.getDescribeTransactionMethod(),
+                                DescribeTransactionRequest.newBuilder()
+                                        .setId(id)
+                                        .build())
+                        .getTransaction()
+                        .getState()
+                == TransactionState.TRANSACTION_STATE_OPEN;
     }
 
     @Override

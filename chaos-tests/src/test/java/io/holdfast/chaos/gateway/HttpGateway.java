@@ -176,6 +176,42 @@ final class HttpGateway implements Gateway {
     }
 
     @Override
+    public Transaction openTransactionalId(String id) {
+        JsonNode opened = call("POST", "transactions/" + id + ":open", "{'timeout':'900s'}")
+                .get("transaction");
+        return new Transaction(
+                id, opened.path("producerId").asLong(), opened.path("epoch").asInt());
+    }
+
+    private static String field(Transaction transaction) {
+        return "'transaction':{'id':'%s','producerId':'%s','epoch':%s}"
+                .formatted(transaction.id(), transaction.producerId(), transaction.epoch());
+    }
+
+    @Override
+    public void publishIn(Transaction transaction, String topic, String value) {
+        call(
+                "POST",
+                "topics/" + topic + "/records",
+                "{%s,'records':[{'value':'%s'}]}".formatted(field(transaction), value));
+    }
+
+    @Override
+    public void commitTransaction(Transaction transaction) {
+        call("POST", "transactions/" + transaction.id() + ":commit", "{" + field(transaction) + "}");
+    }
+
+    @Override
+    public void abortTransaction(Transaction transaction) {
+        call("POST", "transactions/" + transaction.id() + ":abort", "{" + field(transaction) + "}");
+    }
+
+    @Override
+    public boolean hasOpenTransaction(String id) {
+        return get("transactions/" + id).at("/transaction/state").asText().endsWith("OPEN");
+    }
+
+    @Override
     public void setPassword(String user, String password) {
         call("PATCH", "users/" + user, "{'password':'%s'}".formatted(password));
     }

@@ -53,6 +53,10 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -61,6 +65,8 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -205,13 +211,19 @@ final class KafkaGateway implements Gateway {
     public void publish(String topic, String value) {
         MemoryRecords batch = MemoryRecords.withRecords(
                 Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value.getBytes(UTF_8)));
-        ProduceRequestData request =
-                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+        produce(null, topic, batch);
+    }
+
+    private void produce(@Nullable String transactionalId, String topic, MemoryRecords batch) {
+        ProduceRequestData request = new ProduceRequestData()
+                .setTransactionalId(transactionalId)
+                .setAcks((short) -1)
+                .setTimeoutMs(TIMEOUT_MS);
         request.topicData()
                 .add(new TopicProduceData()
                         .setName(topic)
                         .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
-        check(only(only(call(request, 11, new ProduceResponseData()).responses())
+        check(only(only(call(request, 12, new ProduceResponseData()).responses())
                         .partitionResponses())
                 .errorCode());
     }
@@ -346,6 +358,56 @@ final class KafkaGateway implements Gateway {
                 .setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic)));
         check(only(call(request, 0, new DeleteShareGroupOffsetsResponseData()).responses())
                 .errorCode());
+    }
+
+    @Override
+    public Transaction openTransactionalId(String id) {
+        InitProducerIdResponseData opened = call(
+                new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(900_000),
+                5,
+                new InitProducerIdResponseData());
+        check(opened.errorCode());
+        return new Transaction(id, opened.producerId(), opened.producerEpoch());
+    }
+
+    @Override
+    public void publishIn(Transaction transaction, String topic, String value) {
+        SimpleRecord record = new SimpleRecord(System.currentTimeMillis(), value.getBytes(UTF_8));
+        produce(
+                transaction.id(),
+                topic,
+                MemoryRecords.withTransactionalRecords(
+                        Compression.NONE, transaction.producerId(), (short) transaction.epoch(), 0, record));
+    }
+
+    @Override
+    public void commitTransaction(Transaction transaction) {
+        end(transaction, true);
+    }
+
+    @Override
+    public void abortTransaction(Transaction transaction) {
+        end(transaction, false);
+    }
+
+    private void end(Transaction transaction, boolean commit) {
+        EndTxnRequestData request = new EndTxnRequestData()
+                .setTransactionalId(transaction.id())
+                .setProducerId(transaction.producerId())
+                .setProducerEpoch((short) transaction.epoch())
+                .setCommitted(commit);
+        check(call(request, 5, new EndTxnResponseData()).errorCode());
+    }
+
+    @Override
+    public boolean hasOpenTransaction(String id) {
+        var found = only(call(
+                        new DescribeTransactionsRequestData().setTransactionalIds(List.of(id)),
+                        0,
+                        new DescribeTransactionsResponseData())
+                .transactionStates());
+        check(found.errorCode());
+        return found.transactionState().equals("Ongoing");
     }
 
     @Override

@@ -10,6 +10,7 @@ import static io.holdfast.client.Permission.Action.PUBLISH;
 import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
+import io.holdfast.client.TransactionStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,9 @@ final class Operations {
 
         /** As the audit log has it. */
         String text(String name) {
-            return (action + " " + (type == ResourceType.CLUSTER ? "the cluster" : type + " '" + name + "'"))
+            return (action
+                            + (type == ResourceType.PRODUCER ? " as " : " ")
+                            + (type == ResourceType.CLUSTER ? "the cluster" : type + " '" + name + "'"))
                     .toLowerCase(Locale.ROOT);
         }
 
@@ -204,6 +207,45 @@ final class Operations {
                         scene -> scene.client.queueGroups().list(scene.name).size(),
                         0),
                 change(
+                        "take over a transactional id",
+                        "OpenTransactionalId",
+                        producer(PUBLISH),
+                        Scene::createTransaction,
+                        (by, scene) -> by.openTransactionalId(scene.name),
+                        Scene::valuesAfterTransaction,
+                        List.of("a", "b")),
+                change(
+                        "publish in a transaction",
+                        "Publish",
+                        List.of(new Need(PUBLISH, ResourceType.TOPIC), new Need(PUBLISH, ResourceType.PRODUCER)),
+                        Scene::createTransactionalId,
+                        (by, scene) -> by.publishIn(scene.transaction(), scene.name, "c"),
+                        scene -> scene.transactionStatus().state(),
+                        TransactionStatus.State.OPEN),
+                change(
+                        "commit a transaction",
+                        "CommitTransaction",
+                        producer(PUBLISH),
+                        Scene::createTransaction,
+                        (by, scene) -> by.commitTransaction(scene.transaction()),
+                        Scene::valuesAfterTransaction,
+                        List.of("a", "b", "c")),
+                change(
+                        "abort a transaction",
+                        "AbortTransaction",
+                        producer(PUBLISH),
+                        Scene::createTransaction,
+                        (by, scene) -> by.abortTransaction(scene.transaction()),
+                        Scene::valuesAfterTransaction,
+                        List.of("a", "b")),
+                question(
+                        "describe a transaction",
+                        "DescribeTransaction",
+                        producer(DESCRIBE),
+                        Scene::createTransaction,
+                        (by, scene) -> by.hasOpenTransaction(scene.name),
+                        true),
+                change(
                         "set a password",
                         "UpdateUser",
                         cluster(),
@@ -268,6 +310,10 @@ final class Operations {
 
     private static List<Need> group(Action action) {
         return List.of(new Need(action, ResourceType.GROUP));
+    }
+
+    private static List<Need> producer(Action action) {
+        return List.of(new Need(action, ResourceType.PRODUCER));
     }
 
     private static List<Need> member() {

@@ -2,6 +2,7 @@ package io.holdfast.chaos.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.chaos.RunningCluster;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
@@ -9,13 +10,16 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.SeekTarget;
+import io.holdfast.client.TransactionStatus;
+import io.holdfast.client.TransactionStatus.State;
 import io.holdfast.client.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What one row of the table works on in one protocol. Its topic, its group and the user that it changes all have the same name. */
+/** What one row of the table works on in one protocol. Its topic, its group, its transactional id and the user that it changes all have the same name. */
 final class Scene {
     final String name;
     /** Prepares, and looks at the stored result. */
@@ -23,6 +27,7 @@ final class Scene {
 
     private final Gateway administrator;
     private Gateway.@Nullable Member member;
+    private Gateway.@Nullable Transaction transaction;
 
     Scene(String name, HoldfastClient client, Gateway administrator) {
         this.name = name;
@@ -64,6 +69,35 @@ final class Scene {
                         name,
                         name,
                         QueueGroupConfig.builder().start(Position.offset(0)).build());
+    }
+
+    void createTransactionalId() {
+        createTopic();
+        Patience.await(() -> transaction = administrator.openTransactionalId(name));
+    }
+
+    /** With the record c. */
+    void createTransaction() {
+        createTransactionalId();
+        Patience.await(() -> administrator.publishIn(transaction(), name, "c"));
+    }
+
+    Gateway.Transaction transaction() {
+        return Objects.requireNonNull(transaction);
+    }
+
+    TransactionStatus transactionStatus() {
+        return client.transactions().describe(name).status();
+    }
+
+    /** Empty while the transaction is open. Waits if it is ending. */
+    List<String> valuesAfterTransaction() {
+        RunningCluster.await(
+                "the transaction to settle",
+                RunningCluster.PATIENCE,
+                () -> Set.of(State.IDLE, State.OPEN)
+                        .contains(transactionStatus().state()));
+        return transactionStatus().state() == State.OPEN ? List.of() : values();
     }
 
     void createUser() {

@@ -82,7 +82,10 @@ public final class KafkaProducerStates {
                 .setCurrentTxnStartOffset(open == null ? -1 : open.firstOffset());
     }
 
-    /** Kafka aborts a transaction only in the named partition. Here it expires as a whole, so that no part of it can be committed. */
+    /**
+     * Kafka aborts a transaction only in the named partition. Here it expires as a whole, so that no part of it can be committed. As in Kafka,
+     * it is no error if the transaction has ended.
+     */
     public CompletableFuture<WriteTxnMarkersResponseData> abort(
             RequestContext context, WriteTxnMarkersRequestData request) {
         WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
@@ -132,6 +135,6 @@ public final class KafkaProducerStates {
                 .build();
         return gateway.operations()
                 .call(context, TransactionServiceGrpc.getExpireTransactionMethod(), request)
-                .thenApply(expired -> expired.getAborted() ? KafkaErrors.NONE : KafkaErrors.INVALID_TXN_STATE);
+                .thenApply(expired -> KafkaErrors.NONE);
     }
 }
