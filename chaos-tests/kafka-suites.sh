@@ -6,7 +6,7 @@
 #   chaos-tests/kafka-suites.sh clients.producer.ProducerCompressionTest#testCompression
 #   chaos-tests/kafka-suites.sh $(grep ^connect chaos-tests/kafka-suites.txt)  # those of Kafka Connect
 #
-# The first run downloads 65 MB of Kafka. The reasons of failures, and the logs of the nodes, are in chaos-tests/kafka-suites/target/logs.
+# The first run downloads 150 MB of Kafka. The reasons of failures, and the logs of the nodes, are in chaos-tests/kafka-suites/target/logs.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(dirname "$here")
@@ -15,7 +15,7 @@ java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 [ $# -gt 0 ] || set -- $(grep -v '^#' "$here/kafka-suites.txt")
 
 "$root/holdfast" chaos list > /dev/null # builds the jars of the nodes
-(cd "$root" && ./mvnw -q -f "$suites/pom.xml" package)
+(cd "$root" && ./mvnw -q -f "$suites/pom.xml" -Pstreams package)
 
 rm -rf "$suites/target/logs"
 mkdir -p "$suites/target/logs"

@@ -8,9 +8,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import kafka.server.KafkaBroker;
+import kafka.server.KafkaConfig;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.test.ClusterInstance;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.MetadataCache;
 
 /**
@@ -40,11 +42,41 @@ final class BrokerViews {
             brokers.put(id, view(KafkaBroker.class, (proxy, method, arguments) -> switch (method.getName()) {
                 case "isShutdown" -> stopped.contains(own);
                 case "awaitShutdown" -> null;
+                case "shutdown" -> run(() -> cluster.shutdownBroker(own));
+                case "startup" -> run(() -> cluster.startBroker(own));
+                case "config" -> config(own, address(cluster, own));
+                case "boundPort" -> Utils.getPort(address(cluster, own));
                 case "metadataCache" -> metadata(cluster);
                 default -> throw new InsideOfKafka(method.toString());
             }));
         }
         return brokers;
+    }
+
+    private static Object run(Runnable action) {
+        action.run();
+        return null;
+    }
+
+    private static String address(ClusterInstance cluster, int node) {
+        return cluster.bootstrapServers().split(",")[node - 1];
+    }
+
+    /** Tests look up the addresses of brokers in their settings. */
+    private static KafkaConfig config(int node, String address) {
+        return new KafkaConfig(
+                Map.of(
+                        "node.id",
+                        node,
+                        "process.roles",
+                        "broker",
+                        "controller.listener.names",
+                        "CONTROLLER",
+                        "controller.quorum.bootstrap.servers",
+                        address,
+                        "listeners",
+                        "PLAINTEXT://" + address),
+                false);
     }
 
     private static MetadataCache metadata(ClusterInstance cluster) {

@@ -15,14 +15,17 @@ record ClusterNeeds(int nodes, List<String> settings) {
     private static final Map<String, String> KEYS = Map.of(
             "auto.create.topics.enable", "kafka.create-topics",
             "message.max.bytes", "limits.record-size",
-            "num.partitions", "kafka.partitions");
+            "num.partitions", "kafka.partitions",
+            "producer.id.expiration.ms", "producers.idle-expiry",
+            "transaction.max.timeout.ms", "transactions.timeout-max",
+            "transactional.id.expiration.ms", "transactions.idle-expiry");
 
     static ClusterNeeds of(ClusterConfig config) {
         List<String> settings = new ArrayList<>();
         config.serverProperties().forEach((key, value) -> {
             String own = KEYS.get(key);
             if (own != null) {
-                settings.add(own + "=" + value);
+                settings.add(own + "=" + value + (key.endsWith(".ms") ? "ms" : ""));
             }
         });
         settings.sort(null);

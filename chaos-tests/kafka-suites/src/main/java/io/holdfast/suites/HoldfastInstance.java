@@ -71,7 +71,7 @@ public final class HoldfastInstance implements ClusterInstance {
     public void stop() {
         over = true;
         if (cluster != null) {
-            List.copyOf(stopped).forEach(this::startBroker);
+            startStopped();
             SharedClusters.giveBack(needs, cluster);
             cluster = null;
         }
@@ -115,6 +115,10 @@ public final class HoldfastInstance implements ClusterInstance {
     public void startBroker(int id) {
         running().startNode(BrokerViews.node(id));
         stopped.remove(BrokerViews.node(id));
+    }
+
+    public void startStopped() {
+        List.copyOf(stopped).forEach(this::startBroker);
     }
 
     @Override

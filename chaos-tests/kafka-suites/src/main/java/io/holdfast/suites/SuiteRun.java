@@ -32,7 +32,7 @@ public final class SuiteRun implements TestExecutionListener {
                 .configurationParameter("junit.jupiter.execution.timeout.default", "3 m")
                 .configurationParameter("junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD");
         for (String argument : arguments) {
-            request.selectors(selector(PREFIX + argument));
+            request.selectors(selector(argument.startsWith("kafka.") ? argument : PREFIX + argument));
         }
         SuiteRun run = new SuiteRun();
         LauncherDiscoveryRequest built = request.build();
@@ -60,7 +60,7 @@ public final class SuiteRun implements TestExecutionListener {
             result.getThrowable().ifPresent(failure -> failed(test.getDisplayName(), failure));
             return;
         }
-        String name = method.getClassName().substring(PREFIX.length()) + "#" + method.getMethodName();
+        String name = method.getClassName().replace(PREFIX, "") + "#" + method.getMethodName();
         result.getThrowable().ifPresentOrElse(failure -> failed(name, failure), () -> {
             if (test.isTest()) {
                 results.putIfAbsent(name, "passed");
