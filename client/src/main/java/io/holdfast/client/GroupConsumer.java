@@ -152,6 +152,7 @@ public final class GroupConsumer implements AutoCloseable {
             return List.of();
         }
         toRelease = chunk;
+        inputs.returning();
         from.returned(chunk);
         return chunk.records();
     }

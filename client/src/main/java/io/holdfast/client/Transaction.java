@@ -31,6 +31,7 @@ public final class Transaction implements AutoCloseable {
     private final TransactionSends sends;
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final List<Runnable> afterAbort = new ArrayList<>();
+    private final long begunNanos = System.nanoTime();
     private State state = State.OPEN;
     /** What {@link #commit} throws; null while the transaction is open, and after it has committed. */
     private @Nullable HoldfastException failure;
@@ -63,6 +64,9 @@ public final class Transaction implements AutoCloseable {
     /**
      * Commits, with this transaction, all records that polls of the consumer have returned. Call it on the consumer's thread, after the
      * last poll of the transaction. After an aborted transaction of this producer, the next poll returns the uncommitted records again.
+     *
+     * <p>A transaction that covers several polls must begin before the first of them. Otherwise this method fails, because the application
+     * may have dropped the records of the earlier polls.
      *
      * @param consumer must have {@code commitEvery} zero, so that it never commits by itself
      * @throws HoldfastException OWNERSHIP_LOST if the consumer has lost a partition with uncommitted records
@@ -295,6 +299,10 @@ public final class Transaction implements AutoCloseable {
             case OWNERSHIP_LOST, MEMBER_FENCED, LEASE_LOST -> true;
             default -> failure.isRetryable();
         };
+    }
+
+    boolean beganAfter(long nanos) {
+        return begunNanos - nanos > 0;
     }
 
     /** Called with the lock held. */

@@ -19,7 +19,9 @@ final class TransactionInputs {
     private long abortsSeen;
     /** The transaction that has got offsets since the last poll. */
     private @Nullable Transaction holder;
-    /** Whether the last poll found uncommitted records of earlier polls. */
+    /** When a poll returned the oldest uncommitted record. */
+    private long oldestReturnedNanos;
+    /** Whether another poll has followed that one. */
     private boolean carriedOver;
 
     TransactionInputs(GroupConsumerSettings settings, PartitionAssignment assignment, GroupOffsets offsets) {
@@ -35,7 +37,15 @@ final class TransactionInputs {
             holder = null;
         }
         rewindIfAborted();
-        carriedOver = !commitsByItself && assignment.readings().stream().anyMatch(GroupReading::hasUncommitted);
+        carriedOver = true;
+    }
+
+    /** Called before a poll counts records as returned. */
+    void returning() {
+        if (!hasUncommitted()) {
+            oldestReturnedNanos = System.nanoTime();
+            carriedOver = false;
+        }
     }
 
     /** Also called during a poll, because a listener can abort. */
@@ -60,12 +70,22 @@ final class TransactionInputs {
             holder.awaitOutcome();
         }
         holder = transaction;
-        attach(of);
+        boolean knowsAllAborts = producer == of && abortsSeen == of.aborts();
+        if (producer != of) {
+            producer = of;
+            abortsSeen = of.aborts();
+        }
         List<GroupReading> readings = assignment.readings();
         if (assignment.hasLostRecords()) {
             throw HoldfastException.notApplied(
                     ErrorReason.OWNERSHIP_LOST,
                     "abort the transaction and poll again: the consumer has lost a partition with uncommitted records");
+        }
+        if (hasRecordsFromBefore(transaction)) {
+            throw HoldfastException.notApplied(
+                    knowsAllAborts ? ErrorReason.INVALID_REQUEST : ErrorReason.UNAVAILABLE,
+                    "abort the transaction and poll again: it would commit records of an earlier poll, whose results it"
+                            + " may not have. To cover several polls, begin the transaction before the first one");
         }
         offsets.stage(readings, sends);
         Map<GroupReading, Long> positions =
@@ -73,17 +93,15 @@ final class TransactionInputs {
         return () -> positions.forEach(GroupReading::committedByTransaction);
     }
 
-    /** Until its first transaction, the consumer does not learn of aborts, so it may have polled past their records. */
-    private void attach(ProducerTransactions of) {
-        if (producer == of) {
-            return;
-        }
-        producer = of;
-        abortsSeen = of.aborts();
-        if (abortsSeen > 0 && carriedOver) {
-            throw HoldfastException.notApplied(
-                    ErrorReason.UNAVAILABLE,
-                    "abort the transaction and poll again: the consumer may have passed records of an aborted one");
-        }
+    /**
+     * The records of a poll that another poll has followed outside the transaction may have no results in it: the application may have
+     * dropped them after an exception, or with a producer that this consumer has never seen.
+     */
+    private boolean hasRecordsFromBefore(Transaction transaction) {
+        return carriedOver && hasUncommitted() && transaction.beganAfter(oldestReturnedNanos);
+    }
+
+    private boolean hasUncommitted() {
+        return !commitsByItself && assignment.readings().stream().anyMatch(GroupReading::hasUncommitted);
     }
 }

@@ -85,10 +85,12 @@ class TransactionInputsTest {
     void shouldReadTheInputsOfAnAbortedTransactionAgain() {
         assertPolls(0);
         withOffsets().commit();
-        assertPolls(1);
-        assertPolls(2);
+        try (Transaction transaction = producer.beginTransaction()) {
+            assertPolls(1);
+            assertPolls(2);
+            transaction.commitOffsets(consumer);
+        }
 
-        withOffsets().abort();
         assertPolls(1);
         producer.beginTransaction().abort(); // before it has the offsets
         assertPolls(1);
@@ -123,6 +125,38 @@ class TransactionInputsTest {
 
         assertPolls(0);
         assertThat(node.committed).isEmpty();
+    }
+
+    @Test
+    void shouldNotSkipTheInputsOfAProducerThatWasReplaced() {
+        producer.beginTransaction();
+        assertPolls(0);
+        producer.close();
+        producer = client.newTransactionalProducer("id");
+
+        try (Transaction transaction = producer.beginTransaction()) {
+            assertPolls(1);
+            assertFails(() -> transaction.commitOffsets(consumer), ErrorReason.UNAVAILABLE, NOT_APPLIED);
+        }
+
+        assertPolls(0);
+        assertThat(node.committed).isEmpty();
+        withOffsets().commit();
+    }
+
+    @Test
+    void shouldNotSkipTheInputsOfAPollThatNoTransactionFollowed() {
+        assertPolls(0);
+        withOffsets().commit();
+        assertPolls(1); // the application catches an exception of its own
+        assertPolls(2);
+
+        try (Transaction transaction = producer.beginTransaction()) {
+            assertFails(() -> transaction.commitOffsets(consumer), ErrorReason.INVALID_REQUEST, NOT_APPLIED);
+        }
+
+        assertPolls(1);
+        assertThat(node.committed).hasSize(1);
     }
 
     @Test
