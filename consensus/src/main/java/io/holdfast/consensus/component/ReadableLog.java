@@ -10,6 +10,9 @@ public interface ReadableLog {
 
     long startOffset();
 
+    /** The offset after the last record before this offset that exists, or the start of the log. */
+    long recordsEnd(long untilOffset);
+
     /** Offset of the first record appended at or after this time. The high watermark if there is none. */
     long offsetAt(long timeMs);
 }

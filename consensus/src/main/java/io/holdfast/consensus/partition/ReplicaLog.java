@@ -145,6 +145,7 @@ public final class ReplicaLog implements ReadableLog {
     }
 
     /** The offset after the last record before this offset that exists; see {@link PartitionLog#recordsEnd}. */
+    @Override
     public long recordsEnd(long untilOffset) {
         return replica.ask(
                 open -> open.log().recordsEnd(untilOffset), hibernated -> hibernated.recordsEnd(untilOffset));

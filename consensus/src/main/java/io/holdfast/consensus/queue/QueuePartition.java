@@ -33,6 +33,9 @@ public interface QueuePartition extends Leadership {
     /** The end of the log for queue groups: the first offset of the oldest open transaction, or the high watermark. */
     long stableOffset();
 
+    /** The offset after the last record before this offset that exists, or the start of the log. */
+    long recordsEnd(long untilOffset);
+
     /** Asks the open transactions a short question, under the state lock. */
     <T> T askTransactions(Function<OpenTransactions, T> question);
 

@@ -57,7 +57,9 @@ public final class QueueViews {
     public io.holdfast.v1.QueuePartition counts(long groupId) {
         long now = clock.nowMs();
         long floor = floor(groupId);
-        return partition.ask(table -> describe(table.state(groupId), now, floor, partition.stableOffset())
+        long recordsEnd = partition.recordsEnd(partition.stableOffset());
+        return partition.ask(table -> describe(table.state(groupId), now, floor, recordsEnd)
+                .setEnd(partition.stableOffset())
                 .build());
     }
 
@@ -179,20 +181,22 @@ public final class QueueViews {
                 waiters.count()));
     }
 
-    /** @param begin offset at which a group that has not started would start */
+    /**
+     * @param begin offset at which a group that has not started would start
+     * @param recordsEnd offset after the last committed record. Aborted ones after it are no work
+     */
     private static io.holdfast.v1.QueuePartition.Builder describe(
-            @Nullable QueueState state, long clockMs, long begin, long endOfLog) {
-        io.holdfast.v1.QueuePartition.Builder view =
-                io.holdfast.v1.QueuePartition.newBuilder().setEnd(endOfLog);
+            @Nullable QueueState state, long clockMs, long begin, long recordsEnd) {
+        io.holdfast.v1.QueuePartition.Builder view = io.holdfast.v1.QueuePartition.newBuilder();
         if (state == null) {
-            return view.setFloor(begin).setNext(begin).setReady(Math.max(0, endOfLog - begin));
+            return view.setFloor(begin).setNext(begin).setReady(Math.max(0, recordsEnd - begin));
         }
         StatusMap runs = state.runs();
         long due = 0;
         for (StatusRange run : runs.waited(clockMs, Integer.MAX_VALUE)) {
             due += run.length();
         }
-        long untouched = state.untouched(0, endOfLog).stream()
+        long untouched = state.untouched(0, recordsEnd).stream()
                 .mapToLong(StatusRange::length)
                 .sum();
         view.setFloor(state.floor())

@@ -140,6 +140,11 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     }
 
     @Override
+    public long recordsEnd(long untilOffset) {
+        return replica().log().recordsEnd(untilOffset);
+    }
+
+    @Override
     public <T> T askTransactions(Function<OpenTransactions, T> question) {
         return replica().ask(OpenTransactions.TYPE, question::apply);
     }

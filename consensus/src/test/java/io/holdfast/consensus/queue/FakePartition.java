@@ -262,6 +262,15 @@ final class FakePartition implements QueuePartition {
     }
 
     @Override
+    public long recordsEnd(long untilOffset) {
+        long end = untilOffset;
+        while (end > startOffset() && keys.get((int) end - 1) == null) {
+            end--;
+        }
+        return end;
+    }
+
+    @Override
     public <T> T askTransactions(Function<OpenTransactions, T> question) {
         return question.apply(transactions);
     }

@@ -87,6 +87,26 @@ class QueueTransactionsTest {
     }
 
     @Test
+    void shouldNotCountAbortedRecordsAtTheEndAsWorkOfANewGroup() {
+        partition.append(FIRST, "a", "b");
+        partition.end(FIRST, false);
+
+        assertThat(views.counts(GROUP).getReady()).isZero();
+    }
+
+    @Test
+    void shouldNotCountAbortedRecordsAtTheEndAfterTheLastPoll() {
+        partition.append("a");
+        partition.append(FIRST, "b", "c");
+        partition.end(FIRST, false);
+        assertThat(views.counts(GROUP).getReady()).isOne();
+
+        queues.settle(Outcome.OUTCOME_ACCEPT, queues.acquire(1).join()).join();
+
+        assertThat(views.counts(GROUP).getReady()).isZero();
+    }
+
+    @Test
     void shouldFindAbortedRecordsInTheLogBeyondTheGapsThatItKeeps() {
         queues.acquire(1).join();
         queues.inFlightMax = 10_000;

@@ -88,6 +88,11 @@ class RecordTimesTest {
         }
 
         @Override
+        public long recordsEnd(long untilOffset) {
+            return Math.min(untilOffset, times.length);
+        }
+
+        @Override
         public long offsetAt(long timeMs) {
             return 0;
         }
