@@ -16,6 +16,7 @@ import io.holdfast.client.QueueDelivery;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.QueueSettings;
+import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -167,7 +168,7 @@ class ConsoleIT extends HealthyCluster {
             browser.see("readers wait at 0");
             browser.go("transactions");
             browser.see(id);
-            browser.run("document.querySelector('main table a').click()");
+            browser.run("document.querySelector('main table a[href*=img]').click()");
             browser.see("held/0");
 
             browser.click("Abort");
@@ -180,6 +181,39 @@ class ConsoleIT extends HealthyCluster {
             assertThat(browser.run("return window.broken")).isNull();
         } finally {
             client.topics().delete("held");
+        }
+    }
+
+    @Test
+    void shouldExplainWhichTransactionHoldsARecordBack() {
+        ProducerRecord record = ProducerRecord.of("waiting", null, bytes("job"));
+        client.topics().create("waiting", 1, 3);
+        client.queueGroups()
+                .create(
+                        "waiting",
+                        "work",
+                        QueueGroupConfig.builder().lease(Duration.ofMinutes(10)).build());
+        try (Producer plain = client.newProducer();
+                QueueConsumer worker = client.newQueueConsumer(QueueSettings.of("waiting", "work"));
+                Producer producer = client.newTransactionalProducer(
+                        new TransactionSettings("cashier", Duration.ofMinutes(15)), ProducerSettings.DEFAULT);
+                Transaction open = producer.beginTransaction()) {
+            plain.send(record).join();
+            QueueDelivery delivery = worker.poll(RunningCluster.PATIENCE);
+            assertThat(delivery).isNotNull();
+            open.accept(delivery);
+            open.send(record).join();
+            plain.send(record).join();
+
+            List<String> reasons = List.of("has accepted it in transaction", "wrote the record", "wrote record 1");
+            for (int offset = 0; offset < reasons.size(); offset++) {
+                browser.go("record/waiting/0/" + offset);
+                browser.see(reasons.get(offset));
+                browser.see("held back by transaction cashier");
+            }
+        } finally {
+            browser.go("transactions");
+            client.topics().delete("waiting");
         }
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.QueueLeases;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.testing.EmbeddedNode;
@@ -90,6 +91,42 @@ class TransactionCommandTest {
             assertThat(CommandRun.of(transaction("abort", "unused")).code()).isEqualTo(1);
             assertThat(CommandRun.output("topic", "list", "-a", node.address())).doesNotContain("__holdfast");
         }
+    }
+
+    @Test
+    void shouldExplainWhichTransactionHoldsARecordBack() {
+        ProducerRecord job = ProducerRecord.of("jobs", null, new byte[1]);
+        try (HoldfastClient client = node.connect()) {
+            client.topics().create("jobs", 1, 1);
+            Producer plain = client.newProducer();
+            plain.send(job).join();
+            QueueLeases leases = client.queueLeases("jobs", "work", "me");
+            List<QueueLeases.Leased> leased = List.of();
+            while (leased.isEmpty()) {
+                leased = leases.poll(1, Duration.ofSeconds(1), Duration.ofMinutes(10));
+            }
+            Transaction open = client.newTransactionalProducer(
+                            new TransactionSettings("cashier", Duration.ofMinutes(15)), ProducerSettings.DEFAULT)
+                    .beginTransaction();
+            open.accept(leases, List.of(leased.get(0).lease()));
+            open.send(job).join();
+            plain.send(job).join();
+
+            assertThat(explain(0))
+                    .startsWith("group work: leased, delivered 1 times, failed 0, held back by transaction cashier\n")
+                    .contains("Member 'me' has accepted it in transaction 'cashier'");
+            assertThat(explain(1))
+                    .startsWith("group work: not written, held back by transaction cashier\n")
+                    .contains("Transaction 'cashier' wrote the record");
+            assertThat(explain(2))
+                    .startsWith("group work: ready, held back by transaction cashier\n")
+                    .contains("Transaction 'cashier' wrote record 1");
+            open.commit();
+        }
+    }
+
+    private static String explain(long offset) {
+        return CommandRun.output("explain", "jobs/0@" + offset, "-a", node.address());
     }
 
     @Test
