@@ -1,5 +1,11 @@
 package io.holdfast.node.gateway.kafka.transaction;
 
+import java.util.stream.Collectors;
+import java.util.function.IntPredicate;
+import java.util.TreeSet;
+import java.util.SortedSet;
+import java.util.List;
+import io.holdfast.node.gateway.NodeView;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
@@ -104,7 +110,7 @@ public final class KafkaTransactionViews {
         };
     }
 
-    /** A client asks all nodes and joins their answers. So each node lists only the ids that it coordinates. */
+    /** A client asks all nodes and joins their answers. So only one node lists each id. */
     public CompletableFuture<ListTransactionsResponseData> list(
             RequestContext context, ListTransactionsRequestData request) {
         String expression = Objects.requireNonNullElse(request.transactionalIdPattern(), "");
@@ -126,17 +132,27 @@ public final class KafkaTransactionViews {
     }
 
     private Predicate<Transaction> filter(ListTransactionsRequestData request, String expression) {
-        int nodeId = gateway.catalog().nodeId();
+        IntPredicate isListed = listedBy(gateway.catalog().nodeId(), gateway.catalog().nodes());
         Set<String> states = new HashSet<>(request.stateFilters());
         Set<Long> producers = new HashSet<>(request.producerIdFilters());
         NamePattern pattern = new NamePattern(expression);
         long begunBeforeMs = System.currentTimeMillis() - request.durationFilter();
-        return one -> one.getCoordinatorNode() == nodeId
+        return one -> isListed.test(one.getCoordinatorNode())
                 && (states.isEmpty() || states.contains(state(one)))
                 && (producers.isEmpty() || producers.contains(one.getProducerId()))
                 && (request.durationFilter() < 0
                         || (one.hasBeginTime() && Timestamps.toMillis(one.getBeginTime()) < begunBeforeMs))
                 && (expression.isEmpty() || pattern.matches(one.getId()));
+    }
+
+    /** The coordinators whose ids a node lists: itself, and for the first node that clients can ask, also those that they cannot ask. */
+    static IntPredicate listedBy(int nodeId, List<NodeView> nodes) {
+        SortedSet<Integer> asked = nodes.stream()
+                .filter(node -> !node.kafkaAddress().isEmpty() && (node.id() == nodeId || !node.isDown()))
+                .map(NodeView::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+        boolean isFirst = asked.headSet(nodeId).isEmpty();
+        return coordinator -> coordinator == nodeId || (isFirst && !asked.contains(coordinator));
     }
 
     private CompletableFuture<ListTransactionsResponseData> addPages(
