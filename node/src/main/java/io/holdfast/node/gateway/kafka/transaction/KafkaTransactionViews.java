@@ -1,16 +1,11 @@
 package io.holdfast.node.gateway.kafka.transaction;
 
-import java.util.stream.Collectors;
-import java.util.function.IntPredicate;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import java.util.List;
-import io.holdfast.node.gateway.NodeView;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.NodeView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.NamePattern;
 import io.holdfast.node.request.Errors;
@@ -25,10 +20,15 @@ import io.holdfast.v1.TransactionServiceGrpc;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
@@ -132,7 +132,8 @@ public final class KafkaTransactionViews {
     }
 
     private Predicate<Transaction> filter(ListTransactionsRequestData request, String expression) {
-        IntPredicate isListed = listedBy(gateway.catalog().nodeId(), gateway.catalog().nodes());
+        IntPredicate isListed =
+                listedBy(gateway.catalog().nodeId(), gateway.catalog().nodes());
         Set<String> states = new HashSet<>(request.stateFilters());
         Set<Long> producers = new HashSet<>(request.producerIdFilters());
         NamePattern pattern = new NamePattern(expression);

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class KafkaTransactionViewsTest {
     @Test
     void shouldListTheIdsOfEachCoordinatorAtOneNode() {
-        List<NodeView> nodes =
-                List.of(node(1, "", false), node(2, "b:9092", true), node(3, "c:9092", false), node(4, "d:9092", false));
+        List<NodeView> nodes = List.of(
+                node(1, "", false), node(2, "b:9092", true), node(3, "c:9092", false), node(4, "d:9092", false));
 
         assertThat(IntStream.rangeClosed(1, 4).filter(KafkaTransactionViews.listedBy(3, nodes)))
                 .containsExactly(1, 2, 3);
