@@ -90,7 +90,9 @@ class FixturesTest {
 
     @Test
     void shouldRefuseTransactionsUntilTheClusterIsUpgraded() throws Exception {
-        try (Node node = OneNode.start(unzip(1, "shared-stopped"), host, "partitions.engine=shared");
+        Path data = unzip(1, "shared-stopped");
+
+        try (Node node = OneNode.start(data, host, "partitions.engine=shared");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             assertThatThrownBy(() -> client.newTransactionalProducer("shop"))
                     .hasMessageContainingAll("a transaction needs feature level 2", "run holdfast cluster upgrade")
@@ -98,6 +100,7 @@ class FixturesTest {
                         assertThat(refusal.reason()).isEqualTo(ErrorReason.INVALID_REQUEST);
                         assertThat(refusal.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
                     });
+            assertThat(data.resolve("format-2")).exists();
 
             CommandRun.output("cluster", "upgrade", "-a", node.address());
 
@@ -109,6 +112,9 @@ class FixturesTest {
             }
             StoredTransactions.awaitNoneActive(client);
             assertThat(StoredState.values(client, "receipts")).containsExactly("first");
+            while (Files.exists(data.resolve("format-2"))) { // the released version opens a directory with this file
+                Thread.sleep(20);
+            }
         }
     }
 

@@ -88,6 +88,7 @@ public final class Node implements Closeable {
                 new SecondCluster(base.data, base.identity.self(), formation.formation(), state, onFatal)::greetedBy);
         state.watch(() -> warnIfOnlyInitialNode(state));
         state.watch(() -> stopIfTooOld(state));
+        state.watch(() -> base.format.raiseTo(state.image().clusterNodes().featureLevel()));
         base.encryptWhenPossible(state);
 
         notReady = "opening the metadata group";

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeFoundation {
     final NodeConfig config;
     final Path data;
+    final DataFormat format;
     final DiskSpace disk;
     final MetricRegistry registry = new MetricRegistry();
     final PrometheusRegistry figures = new PrometheusRegistry();
@@ -55,7 +56,7 @@ final class NodeFoundation {
         data = config.dataDirectory().toAbsolutePath();
         DurableDirectory.createPrivate(data);
         steps.started("directory lock", DirectoryLock.take(data));
-        DataFormat.check(data);
+        format = DataFormat.check(data);
         SecondCluster.checkNotFound(data);
         disk = new DiskSpace(data, config.diskFreeBytesMin());
         threads = steps.started("threads", new NodeThreads());
