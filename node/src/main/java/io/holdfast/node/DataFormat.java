@@ -92,7 +92,8 @@ final class DataFormat {
             Files.move(file, data.resolve(name(higher)), StandardCopyOption.ATOMIC_MOVE);
             DurableDirectory.force(data);
         } catch (IOException e) {
-            LOG.warn("cannot record feature level {} in {}; the next start tries again: {}", higher, data, e.toString());
+            LOG.warn(
+                    "cannot record feature level {} in {}; the next start tries again: {}", higher, data, e.toString());
         }
     }
 }

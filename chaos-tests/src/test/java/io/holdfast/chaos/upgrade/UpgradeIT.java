@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import io.holdfast.chaos.LogChecker;
 import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.RunningCluster;
@@ -13,15 +16,21 @@ import io.holdfast.cli.local.LocalNode;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
+import io.holdfast.client.Producer;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.Transaction;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -50,7 +59,7 @@ class UpgradeIT {
     private HoldfastClient client;
     private ReleasedClients load;
     private KafkaProducer<String, String> kafka;
-    private final List<String> sentByKafka = new ArrayList<>();
+    private final List<String> steps = new ArrayList<>();
 
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
@@ -74,7 +83,7 @@ class UpgradeIT {
                 kafka = producer;
                 upgradeAndReturn(release);
                 assertOnEachNode("numbers", load.finish());
-                assertOnEachNode("steps", sentByKafka);
+                assertOnEachNode("steps", steps);
             }
             assertRefusesTheReleasedVersion(release);
         } finally {
@@ -90,6 +99,8 @@ class UpgradeIT {
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(1);
         assertThatThrownBy(() -> client.topics().create("too-early", OF_LEVEL_2))
                 .hasMessageContainingAll("feature level 2", "holdfast cluster upgrade");
+        assertThatThrownBy(() -> client.newTransactionalProducer("too-early"))
+                .hasMessageContainingAll("a transaction needs feature level 2", "holdfast cluster upgrade");
         assertThat(useKafka("at-level-1")).isEmpty();
         assertThat(client.topics().get("at-level-1").config().partitioner()).isNotEqualTo(Partitioner.KAFKA);
 
@@ -100,7 +111,34 @@ class UpgradeIT {
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
         assertThat(useKafka("at-level-2")).contains(1);
         assertThat(client.topics().get("at-level-2").config().partitioner()).isEqualTo(Partitioner.KAFKA);
+        useTransactions();
         awaitLoad();
+    }
+
+    /** Aborts one transaction and commits another, in partitions that the released version has written. */
+    private void useTransactions() throws InterruptedException {
+        try (Producer producer = client.newTransactionalProducer("upgraded")) {
+            try (Transaction aborted = producer.beginTransaction()) {
+                sendToEachPartition(aborted, "aborted");
+            }
+            try (Transaction committed = producer.beginTransaction()) {
+                sendToEachPartition(committed, "committed");
+                committed.commit();
+            }
+        }
+        steps.addAll(Collections.nCopies(PARTITIONS, "committed"));
+        RunningCluster.await(
+                "all partitions to know of the commit",
+                PATIENCE,
+                () -> client.transactions().listActive().isEmpty());
+    }
+
+    private static void sendToEachPartition(Transaction transaction, String value) {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            transaction
+                    .send(io.holdfast.client.ProducerRecord.of("steps", partition, null, value.getBytes(UTF_8)))
+                    .join();
+        }
     }
 
     /** Gives one node after the other this version. */
@@ -117,9 +155,9 @@ class UpgradeIT {
 
     private void awaitLoad() throws Exception {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            String value = "step " + sentByKafka.size();
+            String value = "step " + steps.size();
             kafka.send(new ProducerRecord<>("steps", partition, null, value)).get();
-            sentByKafka.add(value);
+            steps.add(value);
         }
         load.awaitAllReceived();
     }
@@ -162,13 +200,34 @@ class UpgradeIT {
         }
     }
 
-    private void assertRefusesTheReleasedVersion(Release release) throws IOException {
+    private void assertRefusesTheReleasedVersion(Release release) throws Exception {
         LocalNode node = cluster.node(3);
-        node.stop(PATIENCE);
+        RunningCluster.await(
+                "node 3 to know the level",
+                PATIENCE,
+                () -> Files.exists(node.dataDirectory().resolve("format-2-level-" + FeatureLevel.KNOWN)));
+        node.kill(); // so that the node has entries of level 2 to replay
+        Map<Path, HashCode> before = hashes(node.dataDirectory());
         cluster.setClassPath(release.classPath());
         node.start();
 
         RunningCluster.await("the released node to stop", PATIENCE, () -> !node.isRunning());
-        assertThat(node.logFile()).content(UTF_8).contains("install a newer version on node 3");
+        assertThat(node.logFile()).content(UTF_8).contains("written by another version", "install that version again");
+        assertThat(hashes(node.dataDirectory())).isEqualTo(before);
+
+        cluster.setClassPath(NodeArchive.jars());
+        node.start();
+        node.awaitReady(PATIENCE);
+        assertOnEachNode("steps", steps);
+    }
+
+    private static Map<Path, HashCode> hashes(Path directory) throws IOException {
+        Map<Path, HashCode> hashes = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                hashes.put(file, MoreFiles.asByteSource(file).hash(Hashing.sha256()));
+            }
+        }
+        return hashes;
     }
 }
