@@ -305,7 +305,7 @@ final class PartitionMachine extends GroupMachine {
                 return -1;
             }
             before = log();
-            rewrite = before.rewrite(lastApplied().index(), appendedBeforeMs);
+            rewrite = before.rewrite(lastApplied().index(), appendedBeforeMs, compactedTo());
         }
         if (rewrite == null) {
             return -1;
@@ -325,6 +325,11 @@ final class PartitionMachine extends GroupMachine {
             }
         }
         return taken ? rewrite.bytesBefore() - rewrite.bytesAfter() : -1;
+    }
+
+    /** Compaction has covered the records below this offset. Any thread; takes no lock. */
+    long compactedTo() {
+        return state().compaction().getCompactedTo();
     }
 
     /**

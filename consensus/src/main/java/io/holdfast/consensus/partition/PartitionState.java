@@ -50,7 +50,7 @@ final class PartitionState {
     private final BatchApplier admission;
     private long nowMs;
     private SplitState split;
-    private CompactionState compaction;
+    private volatile CompactionState compaction;
 
     /** Loads the state that was stored with a checkpoint. A partition without a checkpoint passes the default instance. */
     PartitionState(PartitionCheckpoint checkpoint, CheckpointRows rows) throws IOException {

@@ -72,15 +72,15 @@ public final class ReplicaCompaction implements ReplicaComponent {
         }
     }
 
-    /** An open replica with removed records stays active, because its files can be rewritten only while it is open. */
+    /** An open replica that {@link #hasWaste} stays active, because its files can be rewritten only while it is open. */
     @Override
     public boolean isActive() {
-        return hasRemoved();
+        return hasWaste();
     }
 
-    /** Whether the replica is open and its files hold bytes of removed records. */
-    public boolean hasRemoved() {
-        return replica.ask(open -> open.log().hasRemoved(), hibernated -> false);
+    /** Whether the replica is open and its files hold removed records that are worth a rewrite. */
+    public boolean hasWaste() {
+        return replica.ask(open -> open.log().hasWaste(open.compactedTo()), hibernated -> false);
     }
 
     /**

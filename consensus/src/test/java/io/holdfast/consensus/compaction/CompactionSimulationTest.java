@@ -166,7 +166,7 @@ class CompactionSimulationTest {
         }
 
         private void rewrite() throws IOException {
-            SegmentRewrite rewrite = log.rewrite(index, nowMs - random.nextInt(300));
+            SegmentRewrite rewrite = log.rewrite(index, nowMs - random.nextInt(300), Long.MAX_VALUE);
             if (rewrite != null) {
                 rewrite.run(() -> false);
                 assertThat(log.replace(rewrite)).isTrue();

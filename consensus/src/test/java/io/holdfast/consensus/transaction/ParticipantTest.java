@@ -140,6 +140,26 @@ class ParticipantTest {
         assertThat(replica.commands().trim(transactions).join()).isEqualTo(transactions);
     }
 
+    @Test
+    void shouldRewriteASegmentOnlyIfAQuarterOfItWasAborted() throws Exception {
+        for (int i = 0; i < 6; i++) {
+            append(null, 0).join();
+        }
+        append(stamp(1, 1), 0).join();
+        end(stamp(1, 1), false).join();
+        assertThat(replica.compaction().isActive()).as("it may hibernate").isFalse();
+        assertThat(replica.compaction().rewrite(Long.MAX_VALUE, () -> false)).isEqualTo(-1);
+
+        append(stamp(2, 1), 0).join();
+        end(stamp(2, 1), false).join();
+        partition.stop();
+        partition.open();
+
+        assertThat(replica.compaction().isActive()).isTrue();
+        assertThat(rewrite()).isGreaterThan(2 * VALUE_BYTES);
+        assertThat(replica.compaction().isActive()).isFalse();
+    }
+
     private CompletableFuture<AppendResult> append(TransactionStamp stamp, long sequence) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
         batch.add(new LogRecord(1, null, "x".repeat(VALUE_BYTES).getBytes(UTF_8)));
@@ -165,7 +185,7 @@ class ParticipantTest {
     /** Returns the bytes freed. */
     private long rewrite() throws IOException {
         long freed = 0;
-        while (replica.compaction().hasRemoved()) {
+        while (replica.compaction().hasWaste()) {
             freed += Math.max(0, replica.compaction().rewrite(Long.MAX_VALUE, () -> false));
         }
         return freed;

@@ -63,9 +63,9 @@ public final class Compactor implements AutoCloseable {
     private void run() {
         try {
             while (!closed) {
-                round();
+                boolean hasRewritten = round();
                 synchronized (lock) {
-                    if (!closed) {
+                    if (!closed && !hasRewritten) {
                         lock.wait(ROUND_MS);
                     }
                 }
@@ -75,11 +75,13 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    private void round() throws InterruptedException {
+    /** Returns whether it has rewritten files. More may be waiting then. */
+    private boolean round() throws InterruptedException {
+        boolean hasRewritten = false;
         boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;
         for (Map.Entry<GroupId, PartitionReplica> one : state.replicas().entrySet()) {
             if (closed) {
-                return;
+                return false;
             }
             PartitionReplica replica = one.getValue();
             TopicRow topic = state.image().topic(one.getKey().topicId());
@@ -90,11 +92,12 @@ public final class Compactor implements AutoCloseable {
                         && state.leads(replica)) {
                     compact(topic, replica);
                 }
-                rewrite(replica);
+                hasRewritten |= rewrite(replica);
             } catch (IOException | RuntimeException e) {
                 LOG.info("could not compact {} yet: {}", one.getKey(), e.getMessage());
             }
         }
+        return hasRewritten;
     }
 
     private void compact(TopicRow topic, PartitionReplica replica) throws IOException, InterruptedException {
@@ -149,18 +152,20 @@ public final class Compactor implements AutoCloseable {
         return made;
     }
 
-    private void rewrite(PartitionReplica replica) throws IOException {
-        while (!closed && replica.compaction().hasRemoved()) {
-            long before = System.currentTimeMillis() - config.compactionLag().toMillis();
-            long freed = replica.compaction().rewrite(before, () -> {
-                rate.acquire(PIECE_BYTES);
-                return closed;
-            });
-            if (freed < 0) {
-                return;
-            }
+    /** Rewrites at most one group of segments, so that a busy partition cannot keep the others waiting. Returns whether it did. */
+    private boolean rewrite(PartitionReplica replica) throws IOException {
+        if (!replica.compaction().hasWaste()) {
+            return false;
+        }
+        long before = System.currentTimeMillis() - config.compactionLag().toMillis();
+        long freed = replica.compaction().rewrite(before, () -> {
+            rate.acquire(PIECE_BYTES);
+            return closed;
+        });
+        if (freed >= 0) {
             freedBytes.mark(freed);
         }
+        return freed >= 0;
     }
 
     /** Lets the current work finish, because an interrupt would close the file that is being read. */

@@ -90,10 +90,7 @@ public final class Retention implements AutoCloseable {
     private Candidate look(TopicRow topic, PartitionReplica replica) {
         TopicConfig config = topic.getConfig();
         boolean rejects = config.getRejectWhenFull() || config.getProtectUnsettled();
-        replica.writes()
-                .limits()
-                .setFull(
-                        rejects && config.getRetainBytes() > 0 && replica.log().bytesKept() >= config.getRetainBytes());
+        replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
         long limit = replica.log().startOffset();
         if (config.hasRetainFor()) {
             long oldest = System.currentTimeMillis() - Durations.toMillis(config.getRetainFor());
@@ -109,6 +106,13 @@ public final class Retention implements AutoCloseable {
                 ? OptionalLong.empty()
                 : OptionalLong.of(replica.queues().coordinator().views().needed(groups));
         return new Candidate(config, replica, limit, groups, settled);
+    }
+
+    /** Aborted records alone fill no partition: consumer groups move past them only with a later record. */
+    private static boolean isFull(PartitionReplica replica, long bytesMax) {
+        return bytesMax > 0
+                && replica.log().bytesKept() >= bytesMax
+                && replica.log().recordsEnd(replica.highWatermark()) > replica.log().startOffset();
     }
 
     /** Asks for the positions of the consumer groups, and trims. */

@@ -249,10 +249,13 @@ public final class PartitionLog implements Closeable {
         applier.remove(ranges);
     }
 
-    /** Whether a segment still has bytes of removed records. */
-    public boolean hasRemoved() {
-        return segments.current().stream()
-                .anyMatch(segment -> !segment.removed().isEmpty());
+    /**
+     * Whether a segment has removed records that are worth a {@link #rewrite}.
+     *
+     * @param compactedTo see {@link #rewrite}
+     */
+    public boolean hasWaste(long compactedTo) {
+        return segments.current().stream().anyMatch(segment -> segment.isWasteful(compactedTo));
     }
 
     /**
@@ -260,11 +263,13 @@ public final class PartitionLog implements Closeable {
      *
      * @param appliedIndex Raft index of the last applied entry
      * @param appendedBeforeMs segments with later batches are not rewritten, because other replicas may need their frames
+     * @param compactedTo a segment that starts below this offset is rewritten for any removed record, a later one only for a quarter of
+     *     its records
      * @return null if there is nothing to rewrite
      */
-    public @Nullable SegmentRewrite rewrite(long appliedIndex, long appendedBeforeMs) throws IOException {
+    public @Nullable SegmentRewrite rewrite(long appliedIndex, long appendedBeforeMs, long compactedTo) throws IOException {
         return SegmentRewrite.next(
-                segments, pending, writer, settings.segmentBytesMax(), appliedIndex, appendedBeforeMs);
+                segments, pending, writer, settings.segmentBytesMax(), appliedIndex, appendedBeforeMs, compactedTo);
     }
 
     /**

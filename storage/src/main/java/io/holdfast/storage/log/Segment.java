@@ -23,6 +23,8 @@ final class Segment implements Closeable {
     static final String INDEX_SUFFIX = ".index";
     static final String REMOVED_SUFFIX = ".removed";
     static final int HEADER_BYTES = SegmentHeader.BYTES;
+    /** Aborts alone cause a rewrite when they have removed one in this many records. */
+    private static final int WASTEFUL_PART = 4;
 
     private final SegmentName name;
     private final long firstIndex;
@@ -34,7 +36,7 @@ final class Segment implements Closeable {
     private final BatchIndex index;
     private volatile long appliedBytes;
     private volatile long baseOffset = -1;
-    /** -1 until a batch is added after the segment was opened. */
+    /** -1 until a batch is added after the segment was opened, unless it has removed records. */
     private volatile long nextOffset = -1;
     /** Null if no record was removed. */
     private volatile @Nullable RemovedOffsets removed;
@@ -127,6 +129,7 @@ final class Segment implements Closeable {
             if (state != null && state.removedRanges() > 0) {
                 segment.removed =
                         RemovedOffsets.open(name.in(directory, REMOVED_SUFFIX), state.removedRanges(), access);
+                segment.nextOffset = segment.nextOffset();
             }
             opened = true;
             return segment;
@@ -170,6 +173,7 @@ final class Segment implements Closeable {
     /** Removes records of this segment. */
     void remove(List<OffsetRange> ranges) throws IOException {
         if (!ranges.isEmpty()) {
+            nextOffset = nextOffset();
             RemovedOffsets gone = removed;
             try {
                 if (gone == null) {
@@ -190,6 +194,16 @@ final class Segment implements Closeable {
         return known >= 0 || index.count() == 0
                 ? known
                 : index.get(index.count() - 1).nextOffset();
+    }
+
+    /**
+     * Whether its removed records are worth a rewrite. After compaction any are, because users rely on it to erase values. Reads no file.
+     *
+     * @param compactedTo compaction has covered the records below this offset
+     */
+    boolean isWasteful(long compactedTo) {
+        long gone = removed().size();
+        return gone > 0 && (baseOffset < compactedTo || gone >= (double) (nextOffset - baseOffset) / WASTEFUL_PART);
     }
 
     /** The offset after the last record before {@code until} that was not removed; -1 if this segment has none. */

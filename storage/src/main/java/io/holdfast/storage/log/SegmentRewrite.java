@@ -44,14 +44,15 @@ public final class SegmentRewrite {
             FrameWriter writer,
             long segmentBytesMax,
             long appliedIndex,
-            long appendedBeforeMs)
+            long appendedBeforeMs,
+            long compactedTo)
             throws IOException {
         List<Segment> all = segments.current();
         if (all.isEmpty()) {
             return null;
         }
         Segment last = all.get(all.size() - 1);
-        if (!last.removed().isEmpty() && isOlder(last, appendedBeforeMs)) {
+        if (last.isWasteful(compactedTo) && isOlder(last, appendedBeforeMs)) {
             writer.seal(last);
         }
         Set<Segment> busy = pending.segments(); // read after the last segment may have been sealed
@@ -63,7 +64,7 @@ public final class SegmentRewrite {
             }
             old.add(segment);
         }
-        List<Segment> group = choose(old, segmentBytesMax);
+        List<Segment> group = choose(old, segmentBytesMax, compactedTo);
         if (group.isEmpty()) {
             return null;
         }
@@ -84,15 +85,14 @@ public final class SegmentRewrite {
      * @param old segments that can be rewritten, oldest first
      * @return empty if a rewrite has no benefit
      */
-    private static List<Segment> choose(List<Segment> old, long segmentBytesMax) throws IOException {
+    private static List<Segment> choose(List<Segment> old, long segmentBytesMax, long compactedTo) throws IOException {
         List<Segment> group = new ArrayList<>();
         long bytes = 0;
         for (Segment segment : old) {
-            boolean lost = !segment.removed().isEmpty();
             long left = bytesLeft(segment);
-            boolean joins = lost || left < segmentBytesMax / SMALL_PART;
+            boolean joins = segment.isWasteful(compactedTo) || left < segmentBytesMax / SMALL_PART;
             if (!group.isEmpty() && (!joins || bytes + left > segmentBytesMax)) {
-                if (isWorthwhile(group)) {
+                if (isWorthwhile(group, compactedTo)) {
                     return group;
                 }
                 group.clear();
@@ -103,12 +103,12 @@ public final class SegmentRewrite {
                 bytes += left;
             }
         }
-        return isWorthwhile(group) ? group : List.of();
+        return isWorthwhile(group, compactedTo) ? group : List.of();
     }
 
-    private static boolean isWorthwhile(List<Segment> group) {
+    private static boolean isWorthwhile(List<Segment> group, long compactedTo) {
         return group.size() >= NEIGHBOURS_MAX
-                || group.stream().anyMatch(segment -> !segment.removed().isEmpty());
+                || group.stream().anyMatch(segment -> segment.isWasteful(compactedTo));
     }
 
     /** Approximate bytes of a segment without removed records. */

@@ -158,7 +158,7 @@ class PartitionLogSimulationTest {
         private void rewrite() throws Exception {
             SegmentRewrite ready = rewrite;
             if (ready == null) {
-                rewrite = log.rewrite(applied, random.nextInt((int) applied + 2));
+                rewrite = log.rewrite(applied, random.nextInt((int) applied + 2), Long.MAX_VALUE);
                 if (rewrite != null) {
                     assertThat(rewrite.run(() -> false)).isTrue();
                 }

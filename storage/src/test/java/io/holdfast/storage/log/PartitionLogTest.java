@@ -451,7 +451,7 @@ class PartitionLogTest {
             append(log, index, "record " + index);
             if (index % 7 == 0) {
                 log.remove(List.of(new OffsetRange(index - 20, index - 18)));
-                SegmentRewrite rewrite = log.rewrite(index, Long.MAX_VALUE);
+                SegmentRewrite rewrite = log.rewrite(index, Long.MAX_VALUE, Long.MAX_VALUE);
                 if (rewrite != null && rewrite.run(() -> false)) {
                     log.replace(rewrite);
                 }
@@ -490,10 +490,24 @@ class PartitionLogTest {
         assertThat(Batches.readAll(log, 700)).isEqualTo(left);
         LogCheckpoint checkpoint = log.checkpoint();
         assertThat(Batches.readAll(open(checkpoint), 700)).isEqualTo(left);
-        SegmentRewrite rewrite = log.rewrite(4, Long.MAX_VALUE);
+        SegmentRewrite rewrite = log.rewrite(4, Long.MAX_VALUE, Long.MAX_VALUE);
         assertThat(rewrite.run(() -> false)).isTrue();
         assertThat(log.replace(rewrite)).isTrue();
         assertThat(Batches.readAll(log, 700)).isEqualTo(left);
+    }
+
+    @Test
+    void shouldRewriteForOneRemovedRecordOnlyAfterCompaction() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        for (int index = 1; index <= 5; index++) {
+            append(log, index, "a");
+        }
+        log.remove(List.of(new OffsetRange(0, 1)));
+
+        assertThat(log.hasWaste(0)).isFalse();
+        assertThat(log.rewrite(5, Long.MAX_VALUE, 0)).isNull();
+        assertThat(log.hasWaste(5)).isTrue();
+        assertThat(log.rewrite(5, Long.MAX_VALUE, 5)).isNotNull();
     }
 
     /** The last segment can be rewritten, too. A write may arrive before the old files are deleted. */
@@ -729,7 +743,7 @@ class PartitionLogTest {
     /** Removes all records, and rewrites all segments, including the last one. */
     private static void removeAndRewriteAll(PartitionLog log, long records) throws Exception {
         log.remove(List.of(new OffsetRange(0, records)));
-        SegmentRewrite rewrite = Objects.requireNonNull(log.rewrite(records, Long.MAX_VALUE));
+        SegmentRewrite rewrite = Objects.requireNonNull(log.rewrite(records, Long.MAX_VALUE, Long.MAX_VALUE));
         assertThat(rewrite.run(() -> false)).isTrue();
         assertThat(log.replace(rewrite)).isTrue();
     }
