@@ -26,6 +26,12 @@ import org.slf4j.LoggerFactory;
  * @param <A> the reply of its table
  */
 public final class CommandQueue<R extends CommandQueue.Request, A extends MessageLite> implements CommandSource {
+    /**
+     * A decider adds no more requests to a command of this size. An entry has room for 64 KiB in addition to its batches, and requests
+     * differ much in size.
+     */
+    public static final int COMMAND_BYTES_FULL = 32 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(CommandQueue.class);
     private static final int REQUESTS_PER_COMMAND_MAX = 1000;
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
@@ -99,7 +105,7 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
         /**
          * Handles the reply. If the command failed, the reply is null and the failure is set.
          *
-         * @return requests that must be decided again
+         * @return requests that must be decided again, in this order and before those that wait
          */
         List<R> applied(@Nullable A reply, @Nullable Throwable failure);
     }
@@ -268,7 +274,9 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
     private void done(List<R> again) {
         boolean hasMore;
         synchronized (this) {
-            again.forEach(waiting::addFirst);
+            for (int i = again.size() - 1; i >= 0; i--) {
+                waiting.addFirst(again.get(i));
+            }
             hasMore = !waiting.isEmpty() && !(waiting.stream().allMatch(Request::isPatient) && holdsBack(true));
             phase = hasMore ? Phase.REQUESTED : Phase.IDLE;
         }

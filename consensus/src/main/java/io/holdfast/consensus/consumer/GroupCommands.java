@@ -87,8 +87,14 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
         List<Change> written = new ArrayList<>();
         List<Change> needless = new ArrayList<>();
         Set<String> groups = new LinkedHashSet<>();
+        List<Change> surplus = new ArrayList<>();
         shard.ask(table -> {
+            int bytes = 0;
             for (Change change : all) {
+                if (bytes >= CommandQueue.COMMAND_BYTES_FULL) {
+                    surplus.add(change);
+                    continue;
+                }
                 ConsumerGroupOperation operation;
                 try {
                     operation = change.operation().apply(table);
@@ -100,6 +106,7 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
                     needless.add(change);
                 } else {
                     command.addOperations(operation);
+                    bytes += operation.getSerializedSize();
                     written.add(change);
                     groups.add(operation.getGroup());
                 }
@@ -116,7 +123,7 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
             if (failure == null) {
                 onApplied.accept(groups);
             }
-            return List.of();
+            return surplus;
         });
     }
 

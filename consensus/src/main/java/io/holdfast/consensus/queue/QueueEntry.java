@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import io.holdfast.consensus.component.CommandQueue;
 
 /** Builds one Raft entry: turns requests into operations, and the results of the operations into answers. One thread at a time. */
 final class QueueEntry {
@@ -33,6 +34,10 @@ final class QueueEntry {
     /** Requests for which there are no records now. */
     private final List<Acquire> unserved = new ArrayList<>();
 
+    /** Requests for which the command has no room. */
+    private final List<QueueRequest> surplus = new ArrayList<>();
+
+    private int bytes;
     private boolean tellsTime;
 
     /** Receives the result of an operation. */
@@ -52,7 +57,9 @@ final class QueueEntry {
     /** Decides all requests in order. Answers those that need no entry at once, except the ones that {@link #takeUnserved} returns. */
     void decide() {
         for (QueueRequest request : requests) {
-            if (request instanceof Acquire acquire) {
+            if (bytes >= CommandQueue.COMMAND_BYTES_FULL) {
+                surplus.add(request);
+            } else if (request instanceof Acquire acquire) {
                 decide(acquire);
             } else if (request instanceof Change change) {
                 decide(change);
@@ -138,6 +145,7 @@ final class QueueEntry {
 
     private void propose(QueueOperation operation, Proposed one) {
         command.addOperations(operation);
+        bytes += operation.getSerializedSize();
         proposed.add(one);
     }
 
@@ -215,13 +223,14 @@ final class QueueEntry {
     List<QueueRequest> finish(@Nullable List<QueueResult> results, @Nullable Throwable failure) {
         if (results == null || failure != null || results.size() != proposed.size()) {
             fail(failure != null ? failure : Refusal.replacedMeanwhile());
-            return List.of();
+            return surplus;
         }
         for (int i = 0; i < results.size(); i++) {
             proposed.get(i).answer.accept(results.get(i));
         }
         List<QueueRequest> again = new ArrayList<>();
         postponed.values().forEach(again::addAll);
+        again.addAll(surplus);
         return again;
     }
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaTransactions implements ReplicaComponent {
     private static final int WAITING_MAX = 4096;
+    /** An end has at most 37 bytes, and the smallest entry has room for 64 KiB of commands. */
+    private static final int ENDS_PER_COMMAND_MAX = 1000;
+
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private record Waiting(TransactionEnd end, CompletableFuture<Void> applied) {}
@@ -72,8 +75,9 @@ public final class ReplicaTransactions implements ReplicaComponent {
     }
 
     private synchronized List<Waiting> take() {
-        List<Waiting> taken = List.copyOf(waiting);
-        waiting.clear();
+        List<Waiting> first = waiting.subList(0, Math.min(waiting.size(), ENDS_PER_COMMAND_MAX));
+        List<Waiting> taken = List.copyOf(first);
+        first.clear();
         isInFlight = !taken.isEmpty();
         return taken;
     }

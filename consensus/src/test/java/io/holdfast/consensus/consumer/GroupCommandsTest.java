@@ -62,6 +62,29 @@ class GroupCommandsTest {
     }
 
     @Test
+    void shouldCutCommandsByBytesAndKeepTheOrder() throws Exception {
+        List<String> groups = new ArrayList<>();
+        List<CompletableFuture<?>> results = new ArrayList<>();
+        for (int i = 0; i < 500; i++) {
+            String group = "g".repeat(200) + i;
+            groups.add(group);
+            results.add(commands.change(t -> create(group)));
+        }
+
+        List<String> written = new ArrayList<>();
+        while (!proposed.isEmpty()) {
+            assertThat(proposed.get(0).size()).isLessThan(48 << 10);
+            ConsumerGroupCommand.parseFrom(proposed.get(0))
+                    .getOperationsList()
+                    .forEach(operation -> written.add(operation.getGroup()));
+            apply();
+        }
+
+        assertThat(written).isEqualTo(groups);
+        assertThat(results).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
     void shouldRefuseOneWithoutRefusingTheOthers() {
         commands.change(t -> create("first"));
         CompletableFuture<ConsumerGroupResult> refused = commands.change(t -> {

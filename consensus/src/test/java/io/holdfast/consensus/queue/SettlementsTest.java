@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import io.holdfast.consensus.component.Stamps;
+import io.holdfast.internal.v1.TransactionStamp;
 
 /** The results that members get for their settlements. */
 class SettlementsTest {
@@ -42,6 +45,31 @@ class SettlementsTest {
         queues.partition.applyNext();
 
         assertThat(told(answer.join())).containsExactly("accepted", "NOT_LEADER NOT_APPLIED", "NOT_LEADER NOT_APPLIED");
+    }
+
+    @Test
+    void shouldSpreadSettlementsWithALongTransactionalIdOverSmallCommands() {
+        TransactionStamp stamp = Stamps.of(1, 1).toBuilder().setId("€".repeat(250)).build();
+        FakePartition partition = queues.partition;
+        List<LeasedRecord> leased = new ArrayList<>();
+        for (int i = 0; i < 100; i++) { // different leases, so each settlement is an operation
+            partition.append("");
+            leased.addAll(queues.acquire("m" + i, 1).join());
+        }
+        partition.commands.clear();
+        partition.slow = true;
+
+        var answers = queues.settle(Outcome.OUTCOME_ACCEPT, leased, stamp);
+        while (!partition.proposed.isEmpty()) {
+            partition.applyNext();
+        }
+
+        assertThat(answers.getNow(List.of())).hasSize(100).allMatch(Optional::isEmpty);
+        assertThat(partition.commands).allMatch(command -> command.getSerializedSize() < 48 << 10);
+        assertThat(partition.commands.stream()
+                        .flatMap(command -> command.getOperationsList().stream())
+                        .map(operation -> operation.getSettle().getRange().getFrom()))
+                .isSorted();
     }
 
     @Test

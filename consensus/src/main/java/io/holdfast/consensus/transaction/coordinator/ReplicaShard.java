@@ -1,6 +1,5 @@
 package io.holdfast.consensus.transaction.coordinator;
 
-import com.google.common.collect.Lists;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.CommandQueue;
 import io.holdfast.consensus.component.Replica;
@@ -60,8 +59,7 @@ final class ReplicaShard implements TransactionShard {
             }
         }
         List<Request> written = requests.subList(0, taken);
-        // The queue puts each returned request at its front.
-        List<Request> rest = Lists.reverse(requests.subList(taken, requests.size()));
+        List<Request> rest = requests.subList(taken, requests.size());
         return new CommandQueue.Decision<>(command.build(), (reply, failure) -> {
             answer(written, reply, failure);
             return rest;
