@@ -51,6 +51,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import io.holdfast.client.GroupConsumer;
+import io.holdfast.client.GroupConsumerSettings;
+import io.holdfast.client.ConsumerGroupConfig;
 
 /** What each kind of reader gets while a transaction is open, and after its end. */
 @Tag("both-engines")
@@ -234,19 +237,10 @@ class TransactionReadersIT {
     @Test
     void shouldKeepTheOrderOfAKeyThatMovesDuringATransaction() {
         String topic = create("split", TopicConfig.builder());
-        String key = IntStream.range(0, 100)
-                .mapToObj(Integer::toString)
-                .filter(one -> KeyHash.of(bytes(one)) >= KeyHash.rangeFirst(1, 2))
-                .findFirst()
-                .orElseThrow();
+        String key = movingKey();
         try (Producer producer = transactional(topic)) {
             Transaction transaction = begin(producer, record(topic, key, "first"));
-            client.topics().update(topic, TopicConfig.builder().partitions(2).build());
-            await(
-                    "the routes",
-                    PATIENCE,
-                    () -> client.topics().partitions(topic).stream()
-                            .anyMatch(one -> one.keys().split() != null));
+            split(topic);
             assertThat(plain.send(record(topic, key, "second")).join().partition())
                     .isEqualTo(1);
 
@@ -262,6 +256,51 @@ class TransactionReadersIT {
                 assertThat(got.contains("0=first") ? next(latest, 1) : got).containsExactly("0=second");
             }
         }
+    }
+
+    @Test
+    void shouldGiveAGroupTheNewPartitionIfItsParentEndsInAbortedRecords() {
+        String topic = create("gap", TopicConfig.builder());
+        String key = movingKey();
+        plain.send(record(topic, key, "before")).join();
+        try (Producer producer = transactional(topic)) {
+            Transaction transaction = begin(producer, record(topic, key, "gone"));
+            split(topic);
+            transaction.abort();
+        }
+        plain.send(record(topic, key, "after")).join();
+
+        List<String> got = new ArrayList<>();
+        try (GroupConsumer consumer = client.newGroupConsumer(GroupConsumerSettings.builder(topic, topic)
+                .config(ConsumerGroupConfig.builder().start(Position.earliest()).build())
+                .build())) {
+            await("the records of both partitions", PATIENCE, () -> {
+                for (ReceivedRecord record : consumer.poll(Duration.ofMillis(100))) {
+                    got.add(text(record));
+                    consumer.commit(record);
+                }
+                return got.size() >= 2;
+            });
+        }
+        assertThat(got).containsExactly("0=before", "0=after");
+    }
+
+    /** A key that moves to the second partition. */
+    private static String movingKey() {
+        return IntStream.range(0, 100)
+                .mapToObj(Integer::toString)
+                .filter(one -> KeyHash.of(bytes(one)) >= KeyHash.rangeFirst(1, 2))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void split(String topic) {
+        client.topics().update(topic, TopicConfig.builder().partitions(2).build());
+        await(
+                "the routes",
+                PATIENCE,
+                () -> client.topics().partitions(topic).stream()
+                        .anyMatch(one -> one.keys().split() != null));
     }
 
     private static String create(String topic, TopicConfig.Builder config) {

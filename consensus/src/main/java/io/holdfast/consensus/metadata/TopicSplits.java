@@ -130,7 +130,9 @@ public final class TopicSplits {
         for (ConfirmedSplit split : command.getConfirmedList()) {
             TopicRow topic = after.topic(split.getTopicId());
             if (topic != null && topic.getSplitVersion() == split.getSplitVersion()) {
-                TopicRow confirmed = split.getIsOver() ? over(topic, split) : confirmed(topic, split);
+                TopicRow confirmed = split.getIsOver()
+                        ? over(topic, split)
+                        : split.hasRecordsEnd() ? withRecordsEnd(topic, split) : confirmed(topic, split);
                 if (!confirmed.equals(topic)) {
                     after = after.with(
                             context.index(), after.section(Topics.class).with(confirmed));
@@ -163,6 +165,19 @@ public final class TopicSplits {
                             + split.getEndOffset());
         }
         return confirmed.build();
+    }
+
+    private static TopicRow withRecordsEnd(TopicRow topic, ConfirmedSplit split) {
+        TopicRow.Builder changed = topic.toBuilder();
+        for (PartitionAssignment.Builder child : changed.getAssignmentsBuilderList()) {
+            ParentPartition parent = child.getParent();
+            if (parent.hasEndOffset()
+                    && parent.getPartition() == split.getParent()
+                    && parent.getEndOffset() == split.getEndOffset()) {
+                child.getParentBuilder().setRecordsEnd(split.getRecordsEnd());
+            }
+        }
+        return changed.build();
     }
 
     private static TopicRow over(TopicRow topic, ConfirmedSplit split) {

@@ -100,6 +100,27 @@ class TopicSplitsTest {
     }
 
     @Test
+    void aParentReportsWhereTheRecordsOfOneSplitEnd() throws IOException {
+        create(1);
+        grow(1);
+        confirm(0, 15, false);
+        grow(2);
+        confirm(0, 30, false);
+
+        apply(MetadataCommand.newBuilder()
+                .setConfirmSplits(ConfirmSplitsCommand.newBuilder()
+                        .addConfirmed(ConfirmedSplit.newBuilder()
+                                .setTopicId(topic().getTopicId())
+                                .setSplitVersion(topic().getSplitVersion())
+                                .setEndOffset(15)
+                                .setRecordsEnd(10))));
+
+        assertThat(parent(1).getRecordsEnd()).isEqualTo(10);
+        assertThat(parent(1).getEndOffset()).isEqualTo(15);
+        assertThat(List.of(parent(2), parent(3))).noneMatch(ParentPartition::hasRecordsEnd);
+    }
+
+    @Test
     void aSecondGrowthWaitsForTheFirst() throws IOException {
         create(2);
         grow(2);

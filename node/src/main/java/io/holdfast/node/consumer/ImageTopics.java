@@ -79,10 +79,18 @@ public final class ImageTopics implements TopicSource {
                 parents.put(
                         p,
                         new Parent(
-                                parent.getPartition(), parent.hasEndOffset() ? parent.getEndOffset() : Long.MAX_VALUE));
+                                parent.getPartition(), end(parent)));
             }
         }
         return parents;
+    }
+
+    /** A consumer commits the offset after its last record, so it would never reach the end of aborted ones. */
+    private static long end(ParentPartition parent) {
+        if (parent.hasRecordsEnd()) {
+            return parent.getRecordsEnd();
+        }
+        return parent.hasEndOffset() ? parent.getEndOffset() : Long.MAX_VALUE;
     }
 
     @Override

@@ -19,11 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.holdfast.consensus.Refusal;
 
 /**
  * Splits partitions that this node leads, as the metadata requires, and confirms at which offset each split took effect
- * (docs/design/cluster.md). Later, when all records from before the split are gone, it confirms that the split is over. It can be
- * interrupted at any point, because a repeated split returns the same offset. The reconciler calls it, on one thread.
+ * (docs/design/cluster.md). When the transactions from before the split have ended, it reports where their records end.
+ * When all those records are gone, it confirms that the split is over.
+ * It can be interrupted at any point, because a repeated split returns the same offset.
+ * The reconciler calls it, on one thread.
  */
 final class PartitionSplits {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionSplits.class);
@@ -52,7 +55,11 @@ final class PartitionSplits {
             if (TopicKeys.isSplitting(assignment)) {
                 toSplit.add(assignment.getParent().getPartition());
             } else if (assignment.hasParent()) {
-                endIfOver(topic, assignment.getParent());
+                try {
+                    follow(topic, assignment.getParent());
+                } catch (Refusal e) { // the other partitions must not wait for this one
+                    LOG.debug("cannot read a split partition of {} yet: {}", topic.getName(), e.message());
+                }
             }
         }
         toSplit.forEach(parent -> split(topic, parent));
@@ -84,21 +91,29 @@ final class PartitionSplits {
                 });
     }
 
-    private void endIfOver(TopicRow topic, ParentPartition parent) {
+    /** Reports what is left of the parent's records from before the split. */
+    private void follow(TopicRow topic, ParentPartition parent) {
         PartitionReplica replica = led(topic, parent.getPartition());
         GroupId group = MetadataImage.group(topic, parent.getPartition());
-        if (replica == null || replica.log().startOffset() < parent.getEndOffset() || !splitting.add(group)) {
+        if (replica == null || splitting.contains(group)) {
             return;
         }
-        metadata.submit(
-                        command(ConfirmedSplit.newBuilder()
-                                .setTopicId(topic.getTopicId())
-                                .setParent(parent.getPartition())
-                                .setSplitVersion(topic.getSplitVersion())
-                                .setEndOffset(parent.getEndOffset())
-                                .setIsOver(true)),
-                        PATIENCE)
-                .whenComplete((ok, failure) -> splitting.remove(group));
+        long end = parent.getEndOffset();
+        ConfirmedSplit.Builder split = ConfirmedSplit.newBuilder()
+                .setTopicId(topic.getTopicId())
+                .setParent(parent.getPartition())
+                .setSplitVersion(topic.getSplitVersion())
+                .setEndOffset(end);
+        if (replica.log().startOffset() >= end) {
+            split.setIsOver(true);
+        } else if (parent.hasRecordsEnd()) {
+            split.setIsOver(replica.log().startOffset() >= parent.getRecordsEnd());
+        } else if (state.image().supports(2) && replica.stableOffset() >= end) {
+            split.setRecordsEnd(replica.log().recordsEnd(end));
+        }
+        if ((split.getIsOver() || split.hasRecordsEnd()) && splitting.add(group)) {
+            metadata.submit(command(split), PATIENCE).whenComplete((ok, failure) -> splitting.remove(group));
+        }
     }
 
     private static MetadataCommand command(ConfirmedSplit.Builder split) {
