@@ -10,6 +10,9 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.cli.Main;
 import io.holdfast.client.Compaction;
+import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.GroupConsumer;
+import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
@@ -51,9 +54,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import io.holdfast.client.GroupConsumer;
-import io.holdfast.client.GroupConsumerSettings;
-import io.holdfast.client.ConsumerGroupConfig;
 
 /** What each kind of reader gets while a transaction is open, and after its end. */
 @Tag("both-engines")

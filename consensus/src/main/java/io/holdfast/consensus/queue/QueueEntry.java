@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.component.CommandQueue;
 import io.holdfast.consensus.queue.QueueRequest.Acquire;
 import io.holdfast.consensus.queue.QueueRequest.Change;
 import io.holdfast.consensus.queue.QueueRequest.Time;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import io.holdfast.consensus.component.CommandQueue;
 
 /** Builds one Raft entry: turns requests into operations, and the results of the operations into answers. One thread at a time. */
 final class QueueEntry {

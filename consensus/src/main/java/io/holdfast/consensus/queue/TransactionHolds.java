@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Explains to operators which open transaction holds a record back from a group. */
-final class TransactionHolds {
+public final class TransactionHolds {
     private TransactionHolds() {}
 
     /** Null if no transaction holds the record back. */
@@ -46,6 +46,18 @@ final class TransactionHolds {
                         .addExplanation(
                                 "The group gets no later record until the transaction commits, aborts or times out.")
                         .build();
+    }
+
+    /** The same explanation for a caller who may not see the transactional id. */
+    public static ExplainRecordResponse withoutId(ExplainRecordResponse answer) {
+        String quoted = " '" + answer.getTransactionalId() + "'";
+        ExplainRecordResponse.Builder hidden =
+                answer.toBuilder().clearTransactionalId().clearExplanation();
+        for (String line : answer.getExplanationList()) {
+            hidden.addExplanation(line.replace("Transaction" + quoted, "A transaction")
+                    .replace("in transaction" + quoted, "in a transaction"));
+        }
+        return hidden.build();
     }
 
     private static Status status(@Nullable QueueState state, long offset) {

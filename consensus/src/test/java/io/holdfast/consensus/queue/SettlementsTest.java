@@ -3,20 +3,20 @@ package io.holdfast.consensus.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.queue.state.EndedLeases;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.QueueRun;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.WriteOutcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import io.holdfast.consensus.component.Stamps;
-import io.holdfast.internal.v1.TransactionStamp;
 
 /** The results that members get for their settlements. */
 class SettlementsTest {
@@ -49,7 +49,8 @@ class SettlementsTest {
 
     @Test
     void shouldSpreadSettlementsWithALongTransactionalIdOverSmallCommands() {
-        TransactionStamp stamp = Stamps.of(1, 1).toBuilder().setId("€".repeat(250)).build();
+        TransactionStamp stamp =
+                Stamps.of(1, 1).toBuilder().setId("€".repeat(250)).build();
         FakePartition partition = queues.partition;
         List<LeasedRecord> leased = new ArrayList<>();
         for (int i = 0; i < 100; i++) { // different leases, so each settlement is an operation

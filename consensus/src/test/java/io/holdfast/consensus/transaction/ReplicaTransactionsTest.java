@@ -41,6 +41,9 @@ class ReplicaTransactionsTest {
 
         assertThat(ends).allMatch(end -> end.isDone() && !end.isCompletedExceptionally());
         assertThat(commands).allMatch(command -> command.getSerializedSize() < 48 << 10);
-        assertThat(commands.stream().mapToInt(EndTransactionsCommand::getEndsCount).sum()).isEqualTo(4000);
+        assertThat(commands.stream()
+                        .mapToInt(EndTransactionsCommand::getEndsCount)
+                        .sum())
+                .isEqualTo(4000);
     }
 }

@@ -76,10 +76,7 @@ public final class ImageTopics implements TopicSource {
         for (int p = 0; p < row.getAssignmentsCount(); p++) {
             if (row.getAssignments(p).hasParent()) {
                 ParentPartition parent = row.getAssignments(p).getParent();
-                parents.put(
-                        p,
-                        new Parent(
-                                parent.getPartition(), end(parent)));
+                parents.put(p, new Parent(parent.getPartition(), end(parent)));
             }
         }
         return parents;

@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -19,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.holdfast.consensus.Refusal;
 
 /**
  * Splits partitions that this node leads, as the metadata requires, and confirms at which offset each split took effect

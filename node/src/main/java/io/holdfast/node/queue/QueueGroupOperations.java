@@ -3,6 +3,7 @@ package io.holdfast.node.queue;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.queue.TransactionHolds;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DescribeQueueRequest;
 import io.holdfast.internal.v1.ExplainRequest;
@@ -223,6 +224,13 @@ public final class QueueGroupOperations {
                         node -> GrpcFutures.map(
                                 QueueNodeServiceGrpc.newFutureStub(node).explain(ask),
                                 answer -> answer.getExplanation()))
+                .thenApply(answer -> answer.getTransactionalId().isEmpty()
+                                || access.maySee(
+                                        context.principal(),
+                                        ResourceType.RESOURCE_TYPE_PRODUCER,
+                                        answer.getTransactionalId())
+                        ? answer
+                        : TransactionHolds.withoutId(answer))
                 .thenApply(
                         answer -> answer.toBuilder().setHeader(headers.header()).build());
     }

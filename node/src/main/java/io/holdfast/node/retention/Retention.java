@@ -112,7 +112,8 @@ public final class Retention implements AutoCloseable {
     private static boolean isFull(PartitionReplica replica, long bytesMax) {
         return bytesMax > 0
                 && replica.log().bytesKept() >= bytesMax
-                && replica.log().recordsEnd(replica.highWatermark()) > replica.log().startOffset();
+                && replica.log().recordsEnd(replica.highWatermark())
+                        > replica.log().startOffset();
     }
 
     /** Asks for the positions of the consumer groups, and trims. */

@@ -267,7 +267,8 @@ public final class PartitionLog implements Closeable {
      *     its records
      * @return null if there is nothing to rewrite
      */
-    public @Nullable SegmentRewrite rewrite(long appliedIndex, long appendedBeforeMs, long compactedTo) throws IOException {
+    public @Nullable SegmentRewrite rewrite(long appliedIndex, long appendedBeforeMs, long compactedTo)
+            throws IOException {
         return SegmentRewrite.next(
                 segments, pending, writer, settings.segmentBytesMax(), appliedIndex, appendedBeforeMs, compactedTo);
     }

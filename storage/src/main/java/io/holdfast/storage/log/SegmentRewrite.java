@@ -107,8 +107,7 @@ public final class SegmentRewrite {
     }
 
     private static boolean isWorthwhile(List<Segment> group, long compactedTo) {
-        return group.size() >= NEIGHBOURS_MAX
-                || group.stream().anyMatch(segment -> segment.isWasteful(compactedTo));
+        return group.size() >= NEIGHBOURS_MAX || group.stream().anyMatch(segment -> segment.isWasteful(compactedTo));
     }
 
     /** Approximate bytes of a segment without removed records. */
