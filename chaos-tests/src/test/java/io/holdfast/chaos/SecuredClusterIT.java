@@ -18,13 +18,19 @@ import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueConsumer;
+import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueSettings;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.RecordExplanation;
+import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.Topic;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionSettings;
 import io.holdfast.client.TransactionStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,6 +110,43 @@ class SecuredClusterIT extends HealthyCluster {
             assertRefused(
                     ErrorReason.PERMISSION_DENIED, () -> clerk.transactions().abort("clerk-1"));
         }
+    }
+
+    @Test
+    void shouldHideTheIdOfAnOpenTransaction(@TempDir Path folder) throws IOException {
+        client.topics().create("payroll", 1, 3);
+        client.queueGroups()
+                .create("payroll", "payers", QueueGroupConfig.builder().build());
+        client.security().createUser("viewer", PASSWORD, List.of());
+        grant("viewer", Action.DESCRIBE, ResourceType.TOPIC, "payroll");
+        grant("viewer", Action.DESCRIBE, ResourceType.GROUP, "payers");
+        grant("viewer", Action.DESCRIBE, ResourceType.CLUSTER, "");
+        TopicPartition partition = TopicPartition.of("payroll", 0);
+        try (HoldfastClient viewer = cluster.connect(authorityOnly(folder), Credentials.password("viewer", PASSWORD));
+                Producer producer = client.newTransactionalProducer(
+                        new TransactionSettings("bonus", Duration.ofMinutes(10)),
+                        ProducerSettings.builder().build());
+                Transaction transaction = producer.beginTransaction()) {
+            transaction.send(ProducerRecord.of("payroll", null, new byte[1])).join();
+            RunningCluster.await(
+                    "the transaction on a replica",
+                    RunningCluster.PATIENCE,
+                    () -> oldestTransactions(client, partition).equals(List.of("bonus")));
+
+            assertThat(oldestTransactions(viewer, partition)).containsExactly("");
+            assertThat(client.queueGroups().explain(partition, 0, "payers").transactionalId())
+                    .isEqualTo("bonus");
+            RecordExplanation hidden = viewer.queueGroups().explain(partition, 0, "payers");
+            assertThat(hidden.transactionHold()).isEqualTo(RecordExplanation.TransactionHold.UNCOMMITTED);
+            assertThat(hidden.toString()).doesNotContain("bonus");
+        }
+    }
+
+    private static List<String> oldestTransactions(HoldfastClient caller, TopicPartition partition) {
+        return caller.cluster().describe(cluster.address(1)).replicas().stream()
+                .filter(replica -> replica.partition().topic().equals(partition.topic()))
+                .map(ReplicaDescription::oldestTransaction)
+                .toList();
     }
 
     @Test
