@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -160,6 +163,12 @@ class TransactionKafkaIT extends KafkaCluster {
 
     @Test
     void shouldLeaseOnlyCommittedRecordsToShareConsumers() throws Exception {
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name);
+        for (String level : List.of("read_committed", "read_uncommitted")) {
+            AlterConfigOp set =
+                    new AlterConfigOp(new ConfigEntry("share.isolation.level", level), AlterConfigOp.OpType.SET);
+            result(admin.incrementalAlterConfigs(Map.of(group, List.of(set))).all());
+        }
         try (KafkaProducer<String, String> producer = open(Protocol.NEW);
                 KafkaShareConsumer<String, String> consumer = shareConsumer(name, "implicit")) {
             consumer.subscribe(List.of(name));

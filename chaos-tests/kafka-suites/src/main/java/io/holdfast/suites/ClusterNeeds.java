@@ -16,9 +16,7 @@ record ClusterNeeds(int nodes, List<String> settings) {
             "auto.create.topics.enable", "kafka.create-topics",
             "message.max.bytes", "limits.record-size",
             "num.partitions", "kafka.partitions",
-            "producer.id.expiration.ms", "producers.idle-expiry",
-            "transaction.max.timeout.ms", "transactions.timeout-max",
-            "transactional.id.expiration.ms", "transactions.idle-expiry");
+            "transaction.max.timeout.ms", "transactions.timeout-max");
 
     static ClusterNeeds of(ClusterConfig config) {
         List<String> settings = new ArrayList<>();

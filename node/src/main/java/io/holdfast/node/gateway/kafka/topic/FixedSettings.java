@@ -14,7 +14,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
  */
 final class FixedSettings {
     static final Map<String, String> OF_GROUPS =
-            Map.of("share.auto.offset.reset", "earliest", "share.isolation.level", "read_uncommitted");
+            Map.of("share.auto.offset.reset", "earliest", "share.isolation.level", "read_committed");
+
+    /** Kafka's defaults that can be set too, although they have no effect. */
+    private static final Map<String, String> TOLERATED = Map.of("share.isolation.level", "read_uncommitted");
 
     private FixedSettings() {}
 
@@ -53,7 +56,9 @@ final class FixedSettings {
             if (only == null) {
                 throw Refusal.invalid("leave out '" + one.name() + "': there is no such setting here. " + instead);
             }
-            if (one.configOperation() != KafkaConfigs.SET || !only.equals(one.value())) {
+            boolean isAccepted = only.equals(one.value())
+                    || TOLERATED.getOrDefault(one.name(), only).equals(one.value());
+            if (one.configOperation() != KafkaConfigs.SET || !isAccepted) {
                 throw Refusal.invalid("set '" + one.name() + "' to '" + only + "', its only value. " + instead);
             }
         }

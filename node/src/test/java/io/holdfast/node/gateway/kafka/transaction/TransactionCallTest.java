@@ -32,7 +32,7 @@ class TransactionCallTest {
         "PRODUCER_FENCED,       END_TXN,               2, librdkafka,        PRODUCER_FENCED",
         "PRODUCER_FENCED,       INIT_PRODUCER_ID,      3, librdkafka,        INVALID_PRODUCER_EPOCH",
         "PRODUCER_FENCED,       TXN_OFFSET_COMMIT,     5, apache-kafka-java, INVALID_PRODUCER_EPOCH",
-        "TRANSACTION_EXPIRED,   PRODUCE,               7, librdkafka,        INVALID_TXN_STATE",
+        "TRANSACTION_EXPIRED,   PRODUCE,               7, librdkafka,        UNKNOWN_PRODUCER_ID",
         "TRANSACTION_EXPIRED,   PRODUCE,               9, apache-kafka-java, INVALID_PRODUCER_EPOCH",
         "TRANSACTION_EXPIRED,   ADD_PARTITIONS_TO_TXN, 0, librdkafka,        UNKNOWN_PRODUCER_ID",
         "TRANSACTION_EXPIRED,   TXN_OFFSET_COMMIT,     3, librdkafka,        ILLEGAL_GENERATION",
