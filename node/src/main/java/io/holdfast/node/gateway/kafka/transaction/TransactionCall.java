@@ -67,7 +67,8 @@ public record TransactionCall(KafkaApi api, short version, ClientSoftware client
             return KafkaErrors.INVALID_PRODUCER_EPOCH;
         }
         if (api == KafkaApi.PRODUCE) {
-            // Only Java's producer survives an old epoch (KIP-588). librdkafka resets its sequences only as an unknown producer.
+            // Only Java's producer survives an old epoch (KIP-588). librdkafka resets its sequences only as an unknown
+            // producer.
             return client.isJava() ? KafkaErrors.INVALID_PRODUCER_EPOCH : KafkaErrors.UNKNOWN_PRODUCER_ID;
         }
         if (isFrom(EPOCH_PER_TRANSACTION)) {
