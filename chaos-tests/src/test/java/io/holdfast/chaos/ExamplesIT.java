@@ -220,7 +220,8 @@ class ExamplesIT {
                     .as(command)
                     .isZero();
         }
-        assertThat(CommandLineRun.run(0, "doctor", "-a", address)).doesNotContainPattern("cli-jobs/mail has \\d+ dead letters");
+        assertThat(CommandLineRun.run(0, "doctor", "-a", address))
+                .doesNotContainPattern("cli-jobs/mail has \\d+ dead letters");
         assertThat(Main.execute("queue", "describe", "-a", address, "cli-jobs", "mail"))
                 .isZero();
         assertThat(Main.execute("queue", "seek", "-a", address, "cli-jobs", "mail", "--to", "latest", "--plan"))

@@ -100,7 +100,7 @@ final class KafkaTransactions {
                 throw e;
             }
             workload.history().complete(process, Type.OK, "txn-commit", values, Map.of("node", "kafka"));
-            workload.succeeded(began);
+            values.forEach(value -> workload.succeeded(began));
         }
 
         @Override

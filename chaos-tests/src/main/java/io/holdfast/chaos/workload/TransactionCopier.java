@@ -22,9 +22,10 @@ final class TransactionCopier implements Workload.Step {
     static final String GROUP = "copiers";
 
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final long PAUSE_MS = 600;
     private static final int DELIVERIES_MAX = 50;
     private static final int ABORT_ONE_IN = 8;
-    private static final int RESTART_ONE_IN = 60;
+    private static final int RESTART_ONE_IN = 40;
 
     enum Kind {
         OFFSETS("copied-by-offsets"),
@@ -66,7 +67,7 @@ final class TransactionCopier implements Workload.Step {
         } catch (HoldfastException e) {
             close();
         }
-        Workload.pause(2 * TransactionWriter.PAUSE_MS);
+        Workload.pause(PAUSE_MS);
     }
 
     private void copyByOffsets(Producer by, Random random) {

@@ -23,7 +23,7 @@ public final class TransactionWorkload extends Workload {
     static final String TOPIC = "transactions";
     static final int PARTITIONS = 3;
     /** Short, because a transaction whose client has vanished holds all readers back for so long. */
-    static final Duration TIMEOUT = Duration.ofSeconds(8);
+    static final Duration TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(6);
 

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class TransactionWriter implements Workload.Step {
     static final int RECORDS_MAX = 5;
     static final int ABORT_ONE_IN = 6;
-    static final long PAUSE_MS = 80;
+    static final long PAUSE_MS = 150;
 
     private static final int FENCED_ONE_IN = 20;
-    private static final int VANISH_ONE_IN = 200;
+    private static final int VANISH_ONE_IN = 100;
     private static final int COMMIT_ATTEMPTS = 3;
 
     private final TransactionWorkload workload;
@@ -96,7 +96,7 @@ final class TransactionWriter implements Workload.Step {
             try {
                 transaction.commit();
                 workload.history().complete(process, Type.OK, "txn-commit", values);
-                workload.succeeded(began);
+                values.forEach(value -> workload.succeeded(began));
                 return;
             } catch (HoldfastException e) {
                 Type outcome = Workload.outcome(e);
