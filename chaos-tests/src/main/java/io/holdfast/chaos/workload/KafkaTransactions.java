@@ -106,7 +106,7 @@ final class KafkaTransactions {
         @Override
         public void close() {
             if (producer != null) {
-                producer.close(CLOSE);
+                producer.close(Duration.ZERO); // as if it were killed: the next producer ends its transaction
                 producer = null;
             }
         }
