@@ -128,8 +128,8 @@ load() {
   shift
   say "$system $name"
   "$java" -Xmx1g -XX:+UseG1GC -cp "$classpath" io.holdfast.bench.peer.PeerLoad system="${client:-$system}" servers=$servers \
-    pids="$pids" seconds="$seconds" out="$results/$name-$system-$round.json" "$@" > "$work/load.log" 2>&1 ||
-    { cat "$work/load.log" >&2; exit 1; }
+    pids="$pids" seconds="$seconds" out="$results/$name-$system-$round.json" "$@" > "$work/load-$system.log" 2>&1 ||
+    { cat "$work/load-$system.log" >&2; exit 1; }
 }
 
 say() { echo "$(date +%H:%M:%S) $*" >&2; }

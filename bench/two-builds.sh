@@ -5,20 +5,21 @@
 #   bench/two-builds.sh OTHER        OTHER is another checkout, an unpacked tar.gz, or a folder with all jars of a node
 #   ENGINE=ratis CLIENT=holdfast ROUNDS=10 bench/two-builds.sh ../holdfast-before
 #
-# Each build runs three nodes for the whole time. The load goes to one cluster at a time, and the order changes in each round, so a
-# machine whose speed drifts affects both alike. Records have 1 KB and go to 16 partitions in turn, at full speed. One consumer then
-# reads them. Both clusters get the client of this checkout: CLIENT is kafka (with its default settings) or holdfast.
+# Each build runs three nodes. Both clusters get the same load at the same time, so a machine whose speed drifts affects both alike.
+# Records have 1 KB and go to 16 partitions in turn, at RATE (6000) per second. One consumer then reads them at full speed.
+# Both clusters get the client of this checkout: CLIENT is kafka (with its default settings) or holdfast.
 #
 # To see how much two equal builds differ on your machine, name this checkout as OTHER.
 #
-# WARM_SECONDS (40) is the load on each cluster before the first round. Each load then runs for CLIENT_WARM_SECONDS (2), and is measured
-# for SECONDS_EACH (4). Other variables: ROUNDS (4), ENGINE (shared), OUT, BENCH_WORK (folder for all data).
+# WARM_SECONDS (120) is the load before the first round. Each load then runs for CLIENT_WARM_SECONDS (8), and is measured
+# for SECONDS_EACH (15). Other variables: ROUNDS (4), ENGINE (shared), OUT, BENCH_WORK (folder for all data).
 . "$(dirname "$0")/lib.sh"
 other=${1:?name the other build: a checkout, or a folder of jars}
 rounds=${ROUNDS:-4}
-seconds=${SECONDS_EACH:-4}
-warm=${WARM_SECONDS:-40}
-client_warm=${CLIENT_WARM_SECONDS:-2}
+seconds=${SECONDS_EACH:-15}
+rate=${RATE:-6000}
+warm=${WARM_SECONDS:-120}
+client_warm=${CLIENT_WARM_SECONDS:-8}
 client=${CLIENT:-kafka}
 engine=${ENGINE:-shared}
 out=${OUT:-$here/target/two-builds.md}
@@ -56,12 +57,20 @@ stop() {
   done
 }
 
+# on_both NAME KEY=VALUE...: runs one load on both clusters at the same time.
+on_both() {
+  (choose this && load "$@") &
+  this_load=$!
+  (choose other && load "$@") &
+  wait $! && wait $this_load
+}
+
 # write_and_read WRITE_NAME READ_NAME WRITE_SECONDS
 write_and_read() {
   batch=65536
   [ "$client" != kafka ] || batch=1 # the load changes the partition after each record, and the client keeps its own batch size
-  load "$1" load=produce topic="round$round" partitions=16 defaults=true batch=$batch warm="$client_warm" seconds="$3"
-  load "$2" load=consume topic="round$round" partitions=16 defaults=true warm="$client_warm" delete=true
+  on_both "$1" load=produce topic="round$round" partitions=16 defaults=true batch=$batch rate="$rate" warm="$client_warm" seconds="$3"
+  on_both "$2" load=consume topic="round$round" partitions=16 defaults=true warm="$client_warm" delete=true
 }
 
 rm -rf "$results"
@@ -77,18 +86,11 @@ for one in this other; do
     { cat "$cluster.log" >&2; exit 1; }
 done
 round=0
-for one in this other; do
-  choose $one
-  write_and_read warm warm "$warm"
-done
+write_and_read warm warm "$warm"
 for round in $(seq "$rounds"); do
-  if [ $((round % 2)) = 1 ]; then order="this other"; else order="other this"; fi
-  for one in $order; do
-    choose "$one"
-    write_and_read write read "$seconds"
-  done
+  write_and_read write read "$seconds"
 done
 "$java" -cp "$classpath" io.holdfast.bench.peer.BuildTable "$results" \
-  "ENGINE=$engine CLIENT=$client ROUNDS=$rounds SECONDS_EACH=$seconds CLIENT_WARM_SECONDS=$client_warm WARM_SECONDS=$warm bench/two-builds.sh $other" > "$out"
+  "ENGINE=$engine CLIENT=$client ROUNDS=$rounds RATE=$rate SECONDS_EACH=$seconds CLIENT_WARM_SECONDS=$client_warm WARM_SECONDS=$warm bench/two-builds.sh $other" > "$out"
 cat "$out"
 say "wrote $out"
