@@ -14,6 +14,12 @@ public final class HeaderNames {
     /** Priority for queue groups that consider it: one digit. Higher ones come first. */
     public static final String PRIORITY = "holdfast-priority";
 
+    /** The subject of the record, such as {@code orders.eu.created}, in UTF-8. */
+    public static final String SUBJECT = "holdfast-subject";
+
+    /** The subject to which a receiver sends its reply, in UTF-8. */
+    public static final String REPLY_TO = "holdfast-reply-to";
+
     /** Start of the names of a dead letter's headers, which say where it comes from (docs/semantics.md). */
     public static final String DEAD_LETTER_PREFIX = "holdfast-dlq-";
 

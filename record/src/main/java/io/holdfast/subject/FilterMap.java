@@ -1,0 +1,93 @@
+package io.holdfast.subject;
+
+import java.util.List;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map from filters to values that finds the filters of a subject. The filters are sorted, and a search enters only the ranges that can
+ * match. So its time depends on the tokens and the matches, and memory only on the length of the filters.
+ *
+ * <p>Any thread, without locks. A search sees each change that ended before the search began.
+ */
+public final class FilterMap<V> {
+    private final ConcurrentNavigableMap<String, Entry<V>> entries = new ConcurrentSkipListMap<>();
+
+    private record Entry<V>(SubjectFilter filter, V value) {}
+
+    public @Nullable V get(SubjectFilter filter) {
+        Entry<V> entry = entries.get(filter.toString());
+        return entry == null ? null : entry.value;
+    }
+
+    public void put(SubjectFilter filter, V value) {
+        entries.put(filter.toString(), new Entry<>(filter, value));
+    }
+
+    public void remove(SubjectFilter filter) {
+        entries.remove(filter.toString());
+    }
+
+    /** Visits all filters, in the order of their texts. */
+    public void forEach(BiConsumer<SubjectFilter, V> visitor) {
+        entries.values().forEach(entry -> visitor.accept(entry.filter, entry.value));
+    }
+
+    /** Visits each filter that matches the subject, once. */
+    public void forEachMatch(Subject subject, BiConsumer<SubjectFilter, V> visitor) {
+        if (!entries.isEmpty()) {
+            search("", subject.tokens(), 0, visitor);
+        }
+    }
+
+    /** @param prefix the first {@code level} tokens of some filters, each with its dot */
+    private void search(String prefix, List<String> tokens, int level, BiConsumer<SubjectFilter, V> visitor) {
+        visit(prefix + Tokens.REST, visitor);
+        enter(prefix + Tokens.ONE, tokens, level, visitor);
+        enter(prefix + tokens.get(level), tokens, level, visitor);
+    }
+
+    private void enter(String path, List<String> tokens, int level, BiConsumer<SubjectFilter, V> visitor) {
+        if (level == tokens.size() - 1) {
+            visit(path, visitor);
+            return;
+        }
+        String prefix = path + '.';
+        String next = entries.ceilingKey(prefix);
+        if (next != null && next.startsWith(prefix)) {
+            search(prefix, tokens, level + 1, visitor);
+        }
+    }
+
+    private void visit(String filter, BiConsumer<SubjectFilter, V> visitor) {
+        Entry<V> entry = entries.get(filter);
+        if (entry != null) {
+            visitor.accept(entry.filter, entry.value);
+        }
+    }
+
+    /** Visits each filter that has a subject in common with this one, once. If it begins with a wildcard, all filters are compared. */
+    public void forEachOverlap(SubjectFilter filter, BiConsumer<SubjectFilter, V> visitor) {
+        if (filter.isExact()) {
+            search("", filter.tokens(), 0, visitor);
+            return;
+        }
+        BiConsumer<SubjectFilter, V> ifOverlaps = (other, value) -> {
+            if (filter.overlaps(other)) {
+                visitor.accept(other, value);
+            }
+        };
+        List<String> head = filter.head();
+        if (head.isEmpty()) {
+            forEach(ifOverlaps);
+            return;
+        }
+        visit(Tokens.REST, visitor);
+        for (String first : List.of(Tokens.ONE, head.get(0))) {
+            // A slash is the character after a dot.
+            entries.subMap(first + '.', first + '/').values().forEach(one -> ifOverlaps.accept(one.filter, one.value));
+        }
+    }
+}

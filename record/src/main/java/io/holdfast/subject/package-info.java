@@ -1,0 +1,5 @@
+/** Subjects, filters, and the search for matches. This package knows neither nodes nor protocols. */
+@NullMarked
+package io.holdfast.subject;
+
+import org.jspecify.annotations.NullMarked;
