@@ -279,6 +279,9 @@ class ArchitectureTest {
     void shouldKeepTheOrderOfPackagesInTheNode() {
         List<String> order = List.of(
                 "gateway",
+                "pubsub",
+                "router",
+                "live",
                 "monitor",
                 "compaction",
                 "scrub",

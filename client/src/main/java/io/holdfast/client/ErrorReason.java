@@ -82,5 +82,9 @@ public enum ErrorReason {
     /** The transaction was aborted by its timeout, or by an operator. The producer can begin the next one. */
     TRANSACTION_EXPIRED,
     /** The transaction was committed or aborted before this request. */
-    TRANSACTION_NOT_OPEN
+    TRANSACTION_NOT_OPEN,
+    /** Nobody has subscribed to the subject of a request. */
+    NO_RESPONDERS,
+    /** Another topic claims some of these subjects. */
+    SUBJECT_CLAIMED
 }

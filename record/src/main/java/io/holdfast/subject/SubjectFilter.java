@@ -21,7 +21,8 @@ public final class SubjectFilter {
         List<String> tokens = Tokens.split(text, "filter");
         int rest = tokens.indexOf(Tokens.REST);
         if (rest >= 0 && rest < tokens.size() - 1) {
-            throw new InvalidSubjectException("use > only as the last token of a filter: '" + text + "' continues after it");
+            throw new InvalidSubjectException(
+                    "use > only as the last token of a filter: '" + text + "' continues after it");
         }
         return new SubjectFilter(text, tokens.stream().noneMatch(Tokens::isWildcard));
     }

@@ -56,7 +56,8 @@ class FilterMapTest {
     }
 
     private static Set<Subject> matched(SubjectFilter filter) {
-        String pattern = filter.toString().replace(".", "\\.").replace("*", "[^.]+").replace(">", ".+");
+        String pattern =
+                filter.toString().replace(".", "\\.").replace("*", "[^.]+").replace(">", ".+");
         return SUBJECTS.stream().filter(one -> one.toString().matches(pattern)).collect(Collectors.toSet());
     }
 
