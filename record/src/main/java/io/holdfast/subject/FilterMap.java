@@ -13,9 +13,26 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread, without locks. A search sees each change that ended before the search began.
  */
 public final class FilterMap<V> {
-    private final ConcurrentNavigableMap<String, Entry<V>> entries = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<String, Entry<V>> entries;
 
     private record Entry<V>(SubjectFilter filter, V value) {}
+
+    public FilterMap() {
+        this(new ConcurrentSkipListMap<>());
+    }
+
+    private FilterMap(ConcurrentNavigableMap<String, Entry<V>> entries) {
+        this.entries = entries;
+    }
+
+    /** Takes one step for each filter, and compares none. */
+    public FilterMap<V> copy() {
+        return new FilterMap<>(new ConcurrentSkipListMap<>(entries));
+    }
+
+    public int size() {
+        return entries.size();
+    }
 
     public @Nullable V get(SubjectFilter filter) {
         Entry<V> entry = entries.get(filter.toString());
@@ -68,7 +85,7 @@ public final class FilterMap<V> {
         }
     }
 
-    /** Visits each filter that has a subject in common with this one, once. If it begins with a wildcard, all filters are compared. */
+    /** Visits each filter that has a subject in common with this one, once. Only its tokens before the first wildcard narrow the search. */
     public void forEachOverlap(SubjectFilter filter, BiConsumer<SubjectFilter, V> visitor) {
         if (filter.isExact()) {
             search("", filter.tokens(), 0, visitor);
@@ -79,15 +96,26 @@ public final class FilterMap<V> {
                 visitor.accept(other, value);
             }
         };
-        List<String> head = filter.head();
-        if (head.isEmpty()) {
-            forEach(ifOverlaps);
+        searchHead("", filter.head(), 0, ifOverlaps);
+    }
+
+    /** Visits the filters that match the tokens of {@code head} and continue after them. */
+    private void searchHead(String prefix, List<String> head, int level, BiConsumer<SubjectFilter, V> visitor) {
+        String next = entries.ceilingKey(prefix);
+        if (next == null || !next.startsWith(prefix)) {
             return;
         }
-        visit(Tokens.REST, visitor);
-        for (String first : List.of(Tokens.ONE, head.get(0))) {
-            // A slash is the character after a dot.
-            entries.subMap(first + '.', first + '/').values().forEach(one -> ifOverlaps.accept(one.filter, one.value));
+        if (level < head.size()) {
+            visit(prefix + Tokens.REST, visitor);
+            searchHead(prefix + Tokens.ONE + '.', head, level + 1, visitor);
+            searchHead(prefix + head.get(level) + '.', head, level + 1, visitor);
+            return;
+        }
+        for (Entry<V> entry : entries.tailMap(prefix).values()) {
+            if (!entry.filter.toString().startsWith(prefix)) {
+                return;
+            }
+            visitor.accept(entry.filter, entry.value);
         }
     }
 }

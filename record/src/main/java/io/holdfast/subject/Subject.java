@@ -16,6 +16,9 @@ public final class Subject {
 
     public static final int TOKENS_MAX = 32;
 
+    /** The first token of the subjects on which clients get replies. No topic stores them. */
+    public static final String INBOX = "_INBOX";
+
     private final String text;
     private final List<String> tokens;
 

@@ -127,6 +127,11 @@ public final class MetadataImage {
         return section(Topics.class).byId().get(topicId);
     }
 
+    /** The same object while the topics do not change. Below feature level 2, no subject has a home. */
+    public SubjectHomes homes() {
+        return supports(FeatureLevel.SECOND) ? section(Topics.class).homes() : SubjectHomes.NONE;
+    }
+
     /** The id of the next topic. If a lower id is not in the image, its topic was deleted. */
     public long nextTopicId() {
         return section(Topics.class).nextId();

@@ -17,15 +17,22 @@ import java.util.TreeMap;
  *
  * @param nextId id of the next topic; ids increase and are never reused
  */
-public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> byId, long nextId)
+public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> byId, long nextId, SubjectHomes homes)
         implements MetadataSection {
-    public static final Topics EMPTY = new Topics(Collections.emptyNavigableMap(), Map.of(), 1);
+    public static final Topics EMPTY = new Topics(Collections.emptyNavigableMap(), Map.of(), 1, SubjectHomes.NONE);
+
+    /** The system topic of consumer groups. */
+    public static final String CONSUMER_GROUPS = "__consumer-groups";
+
+    /** For the other system topics. Users have others that begin with two underscores, as programs for Kafka create them. */
+    private static final String RESERVED = "__holdfast";
 
     static Topics of(MetadataImageRow snapshot) {
         return new Topics(
                         EMPTY.byName,
                         EMPTY.byId,
-                        Math.max(EMPTY.nextId, snapshot.getTopics().getNextId()))
+                        Math.max(EMPTY.nextId, snapshot.getTopics().getNextId()),
+                        EMPTY.homes)
                 .with(snapshot.getTopics().getTopicsList());
     }
 
@@ -36,7 +43,7 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
 
     @Override
     public Topics formedAt(long formedMs) {
-        return new Topics(byName, byId, Math.max(nextId, formedMs));
+        return new Topics(byName, byId, Math.max(nextId, formedMs), homes);
     }
 
     Topics with(TopicRow row) {
@@ -53,7 +60,11 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
             ids.put(row.getTopicId(), row);
             next = Math.max(next, row.getTopicId() + 1);
         }
-        return new Topics(names, ids, next);
+        return new Topics(
+                names,
+                ids,
+                next,
+                homes.with(names, rows.stream().map(TopicRow::getName).toList()));
     }
 
     Topics without(String name) {
@@ -63,7 +74,12 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
         if (gone != null) {
             ids.remove(gone.getTopicId());
         }
-        return new Topics(names, ids, nextId);
+        return new Topics(names, ids, nextId, homes.with(names, List.of(name)));
+    }
+
+    /** Whether the partitions of this topic store the cluster's own state instead of records. */
+    public static boolean isSystem(String name) {
+        return name.equals(CONSUMER_GROUPS) || name.startsWith(RESERVED);
     }
 
     /** Whether the topic deletes records after its queue group has settled them. */

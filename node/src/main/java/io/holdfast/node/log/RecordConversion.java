@@ -3,18 +3,22 @@ package io.holdfast.node.log;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Headers;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between the records of the API and those in batches. */
 public final class RecordConversion {
@@ -47,6 +51,12 @@ public final class RecordConversion {
         if (!record.getMessageId().isEmpty()) {
             headers.add(new RecordHeader(
                     HeaderNames.MESSAGE_ID, record.getMessageId().getBytes(StandardCharsets.UTF_8)));
+        }
+        if (!record.getSubject().isEmpty()) {
+            RecordSubjects.set(headers, HeaderNames.SUBJECT, SubjectNames.subject(record.getSubject()));
+        }
+        if (!record.getReplyTo().isEmpty()) {
+            RecordSubjects.set(headers, HeaderNames.REPLY_TO, SubjectNames.subject(record.getReplyTo()));
         }
         if (record.hasDeliverAt()) {
             long due = checkDeliverAt(Headers.millis(record.getDeliverAt()), nowMs);
@@ -159,8 +169,24 @@ public final class RecordConversion {
         return records;
     }
 
+    /** A message whose headers do not repeat its subjects, as in {@link RecordSubjects#without}. */
+    public static Record toApi(LogRecord record, Subject subject, @Nullable Subject replyTo) {
+        return fields(record, subject, replyTo);
+    }
+
+    /** Keeps all headers, and also shows valid subjects in their fields. */
     public static Record toApi(LogRecord record) {
+        return fields(record, RecordSubjects.subject(record.headers()), RecordSubjects.replyTo(record.headers()));
+    }
+
+    private static Record fields(LogRecord record, @Nullable Subject subject, @Nullable Subject replyTo) {
         Record.Builder api = Record.newBuilder().setEventTime(Headers.timestamp(record.timestampMs()));
+        if (subject != null) {
+            api.setSubject(subject.toString());
+        }
+        if (replyTo != null) {
+            api.setReplyTo(replyTo.toString());
+        }
         byte[] key = record.key();
         if (key != null) {
             api.setKey(UnsafeByteOperations.unsafeWrap(key));

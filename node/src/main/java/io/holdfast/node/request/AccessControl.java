@@ -146,6 +146,9 @@ public final class AccessControl {
         if (user.getRolesList().contains(Users.ADMINISTRATOR)) {
             return new Decision(true, "user '" + name + "' is an administrator");
         }
+        if (SubjectAccess.isForReplies(need)) {
+            return new Decision(true, "every user may " + need + ": it is for replies");
+        }
         Permission found = find(users, name, need);
         for (int i = 0; i < user.getRolesCount() && found == null; i++) {
             found = find(users, Users.ROLE + user.getRoles(i), need);
@@ -171,7 +174,9 @@ public final class AccessControl {
     public static boolean allows(Permission permission, Need need) {
         return permission.getResourceType() == need.type()
                 && (permission.getAction() == need.action() || need.action() == Action.ACTION_DESCRIBE)
-                && matches(permission.getResource(), need.name());
+                && (need.type() == ResourceType.RESOURCE_TYPE_SUBJECT
+                        ? SubjectAccess.covers(permission.getResource(), need.name())
+                        : matches(permission.getResource(), need.name()));
     }
 
     private static boolean matches(String pattern, String name) {

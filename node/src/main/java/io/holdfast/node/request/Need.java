@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * Something that a principal must be permitted to do.
  *
- * @param name of the resource; empty for the cluster. A name that ends with {@code *} stands for all names with this prefix
+ * @param name of the resource; empty for the cluster. A name that ends with {@code *} stands for all names with this prefix. For subjects, a filter
  */
 public record Need(Action action, ResourceType type, String name) {
     public static Need topic(Action action, String name) {
@@ -21,6 +21,11 @@ public record Need(Action action, ResourceType type, String name) {
 
     public static Need producer(Action action, String name) {
         return new Need(action, ResourceType.RESOURCE_TYPE_PRODUCER, name);
+    }
+
+    /** One permission must cover the whole filter. */
+    public static Need subject(Action action, String filter) {
+        return new Need(action, ResourceType.RESOURCE_TYPE_SUBJECT, filter);
     }
 
     public static Need cluster(Action action) {
@@ -48,6 +53,7 @@ public record Need(Action action, ResourceType type, String name) {
             case RESOURCE_TYPE_TOPIC -> verb + " topic '" + name + "'";
             case RESOURCE_TYPE_GROUP -> verb + " group '" + name + "'";
             case RESOURCE_TYPE_PRODUCER -> verb + " as producer '" + name + "'";
+            case RESOURCE_TYPE_SUBJECT -> verb + " subject '" + name + "'";
             default -> verb + " the cluster";
         };
     }

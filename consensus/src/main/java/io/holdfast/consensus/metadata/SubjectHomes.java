@@ -1,0 +1,81 @@
+package io.holdfast.consensus.metadata;
+
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.subject.FilterMap;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the topic that stores the messages of a subject: the one that lists it, or else the one with its name. Derived from the {@link
+ * Topics}, and replaced with them. Immutable.
+ */
+public final class SubjectHomes {
+    static final SubjectHomes NONE = new SubjectHomes(Map.of(), new FilterMap<>());
+
+    private final Map<String, TopicRow> topics;
+    /** The name of the topic that lists each filter. Never changed, so later instances share it while the lists stay the same. */
+    private final FilterMap<String> listed;
+
+    /** @param isByName whether the subject is the topic's name, and no topic lists it */
+    public record Home(TopicRow topic, boolean isByName) {}
+
+    private SubjectHomes(Map<String, TopicRow> topics, FilterMap<String> listed) {
+        this.topics = topics;
+        this.listed = listed;
+    }
+
+    /** @param changed the names of the topics that are new, different or gone in {@code next} */
+    SubjectHomes with(Map<String, TopicRow> next, Collection<String> changed) {
+        List<String> relisted = changed.stream()
+                .filter(name -> !filters(topics, name).equals(filters(next, name)))
+                .toList();
+        if (relisted.isEmpty()) {
+            return new SubjectHomes(next, listed);
+        }
+        FilterMap<String> copy = listed.copy();
+        for (String name : relisted) {
+            filters(topics, name).forEach(filter -> copy.remove(SubjectFilter.parse(filter)));
+        }
+        for (String name : relisted) {
+            filters(next, name).forEach(filter -> copy.put(SubjectFilter.parse(filter), name));
+        }
+        return new SubjectHomes(next, copy);
+    }
+
+    private static List<String> filters(Map<String, TopicRow> topics, String name) {
+        TopicRow topic = topics.get(name);
+        return topic == null ? List.of() : topic.getConfig().getSubjectsList();
+    }
+
+    /** Null if the subject has no home. */
+    public @Nullable Home of(Subject subject) {
+        List<String> names = new ArrayList<>(1);
+        listed.forEachMatch(subject, (filter, name) -> names.add(name));
+        return names.isEmpty() ? byName(subject.toString()) : listing(names.get(0));
+    }
+
+    /** The topics that list a subject of the filter, each once, by name. Only a filter without wildcards finds a home by name. */
+    public List<Home> overlapping(SubjectFilter filter) {
+        SortedSet<String> names = new TreeSet<>();
+        listed.forEachOverlap(filter, (other, name) -> names.add(name));
+        Home named = names.isEmpty() && filter.isExact() ? byName(filter.toString()) : null;
+        return named == null ? names.stream().map(this::listing).toList() : List.of(named);
+    }
+
+    private Home listing(String name) {
+        return new Home(Objects.requireNonNull(topics.get(name)), false);
+    }
+
+    private @Nullable Home byName(String name) {
+        TopicRow topic = topics.get(name);
+        return topic == null || topic.getDeadLettersOf() != 0 || Topics.isSystem(name) ? null : new Home(topic, true);
+    }
+}
