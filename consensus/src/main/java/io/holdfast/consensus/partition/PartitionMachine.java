@@ -63,6 +63,7 @@ final class PartitionMachine extends GroupMachine {
     private final CheckpointSource source;
     private final CheckpointTransfers transfers = new CheckpointTransfers(System::nanoTime);
     private final LogEnds ends;
+    private final NewRecords newRecords;
     /** Held for writing while a copied log replaces the current one. Taken after the state lock if both are needed. */
     private final ReadWriteLock replacing = new ReentrantReadWriteLock();
 
@@ -76,6 +77,7 @@ final class PartitionMachine extends GroupMachine {
             PartitionPaths paths,
             LogSettings logSettings,
             LogEnds ends,
+            NewRecords newRecords,
             PayloadReaders payloadReaders,
             StateTables tables,
             CheckpointSource source,
@@ -86,6 +88,7 @@ final class PartitionMachine extends GroupMachine {
         this.identity = new LogIdentity(group.topicId(), group.partition());
         this.logSettings = logSettings;
         this.ends = ends;
+        this.newRecords = newRecords;
         this.payloadReaders = payloadReaders;
         this.rows = new CheckpointRows(tables, group);
         this.source = source;
@@ -262,6 +265,7 @@ final class PartitionMachine extends GroupMachine {
         PartitionReply reply = state().apply(parsed, frame(id), log());
         // Before the entry counts as applied, so that a read which has waited for the entry finds its records.
         ends.advance(reply.getHighWatermark(), state().stableOffset(reply.getHighWatermark()));
+        newRecords.applied(id.term(), parsed.getAppend(), reply);
         return ByteBuffer.wrap(reply.toByteArray());
     }
 

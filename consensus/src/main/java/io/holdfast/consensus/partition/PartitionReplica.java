@@ -47,6 +47,7 @@ public final class PartitionReplica implements Replica {
     private final LogEnds ends = new LogEnds();
     private final ReplicaLog log;
     private final LogCommands commands = new LogCommands(this);
+    private final NewRecords newRecords = new NewRecords(this);
     private final ReplicaWrites writes;
     private final ReadBarriers barriers;
     private final List<ReplicaComponent> components;
@@ -236,6 +237,11 @@ public final class PartitionReplica implements Replica {
     /** Changes the log, other than by appends. */
     public LogCommands commands() {
         return commands;
+    }
+
+    /** Reports appended records for live subscribers. */
+    public NewRecords newRecords() {
+        return newRecords;
     }
 
     /** The part of a component that works in this replica. */

@@ -51,6 +51,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private boolean hasSmallWindow;
         private @Nullable SchedulePosition from;
         private boolean isPaid;
+        private boolean skipsLive;
 
         private Terms() {}
 
@@ -67,6 +68,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.hasSmallWindow = hasSmallWindow;
             copy.from = from;
             copy.isPaid = isPaid;
+            copy.skipsLive = skipsLive;
             change.accept(copy);
             return copy;
         }
@@ -130,6 +132,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         /** Whether the producer has only a few requests in flight, so that its batches gain from a {@link WindowRefill}. */
         public Terms withSmallWindow(boolean isSmall) {
             return with(copy -> copy.hasSmallWindow = isSmall);
+        }
+
+        /** Whether live subscribers do not get the records from the log. Needs feature level 2. */
+        public Terms withSkipLive(boolean skips) {
+            return with(copy -> copy.skipsLive = skips);
         }
 
         public @Nullable Long expectedOffset() {
@@ -209,7 +216,8 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
                 .setSize(batch.sizeInBytes())
                 .setRecordCount(batch.recordCount())
                 .setCrc(batch.crc())
-                .setMaxTimestampMs(batch.maxTimestampMs());
+                .setMaxTimestampMs(batch.maxTimestampMs())
+.setSkipLive(terms.skipsLive);
         if (sequence != null) {
             header.setProducerId(sequence.producerId())
                     .setProducerEpoch(sequence.epoch())

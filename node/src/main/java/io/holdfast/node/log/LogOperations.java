@@ -1,5 +1,7 @@
 package io.holdfast.node.log;
 
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResponse;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
@@ -70,6 +72,14 @@ public final class LogOperations {
                 .streaming(LogServiceGrpc.getReadStreamMethod(), (context, to) -> new ReadStreamCall(to, node, reads))
                 .unary(LogServiceGrpc.getLookupOffsetsMethod(), this::lookupOffsets)
                 .build();
+    }
+
+    CompletableFuture<PublishResponse> publish(RequestContext context, PublishRequest request) {
+        return records.publish(context, request);
+    }
+
+    CompletableFuture<Long> newProducerId() {
+        return producerIds.open("").thenApply(ProducerIds.Producer::id);
     }
 
     private <Q, R> StreamOperation<Q, R> publishing(PublishMessages<Q, R> messages) {

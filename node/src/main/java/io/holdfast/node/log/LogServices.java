@@ -1,5 +1,7 @@
 package io.holdfast.node.log;
 
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResponse;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -30,6 +32,16 @@ public final class LogServices {
 
     public Reads reads() {
         return reads;
+    }
+
+    /** The call Publish, for a feature that has checked the permissions and limits of its user. It may also throw its refusal. */
+    public CompletableFuture<PublishResponse> publish(RequestContext context, PublishRequest request) {
+        return operations.publish(context, request);
+    }
+
+    /** The id of a new producer without a name. */
+    public CompletableFuture<Long> newProducerId() {
+        return operations.newProducerId();
     }
 
     /** The end offset of each partition of a topic. Fails if a partition has no leader, and gets none within the time of the request. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -171,6 +172,8 @@ final class RecordPublisher {
         Sequence sequence = request.hasSequence() ? request.getSequence() : null;
         Terms terms = Terms.NONE
                 .withUser(producers.check(context, sequence))
+                // Below this level, live subscribers get nothing from logs.
+                .withSkipLive(request.getSkipLive() && node.state().image().supports(FeatureLevel.SECOND))
                 .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
                 .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
         long nowMs = System.currentTimeMillis();

@@ -1,5 +1,6 @@
 package io.holdfast.node.metadata;
 
+import io.holdfast.consensus.partition.NewRecords;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
@@ -42,6 +43,7 @@ public final class ClusterState {
     private final Map<Integer, Map<String, String>> gatewayAddresses = new ConcurrentHashMap<>();
 
     private volatile boolean isLoading;
+    private volatile NewRecords.@Nullable Watcher recordsWatcher;
 
     private final AtomicLong version = new AtomicLong(1);
     private final CopyOnWriteArrayList<Runnable> watchers = new CopyOnWriteArrayList<>();
@@ -108,6 +110,12 @@ public final class ClusterState {
         watchers.remove(watcher);
     }
 
+    /** Sets the watcher of the new records of all present and future replicas; null for none. */
+    public synchronized void watchRecords(NewRecords.@Nullable Watcher watcher) {
+        recordsWatcher = watcher;
+        replicas.values().forEach(replica -> replica.newRecords().watch(watcher));
+    }
+
     private void changed() {
         version.incrementAndGet();
         watchers.forEach(Runnable::run);
@@ -145,7 +153,10 @@ public final class ClusterState {
     }
 
     public void addReplica(GroupId group, PartitionReplica replica) {
-        replicas.put(group, replica);
+        synchronized (this) {
+            replica.newRecords().watch(recordsWatcher);
+            replicas.put(group, replica);
+        }
         damaged.remove(group);
         changed();
     }
