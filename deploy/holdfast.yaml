@@ -133,6 +133,8 @@ limits:
   scheduled-size: 4GiB
   # Number of connections to each port, except the Raft port. The node closes further ones at once.
   connections: 8000
+  # Number of subscriptions to subjects per connection of a gateway, or per call. The node refuses further ones.
+  subscriptions: 100000
   partitions-per-topic: 10000
 
 groups:

@@ -151,8 +151,16 @@ public final class PartitionHost {
             PartitionPaths paths = paths(group);
             DurableDirectory.create(paths.root());
             PartitionMachine machine = new PartitionMachine(
-                    group, paths, logSettings, replica.ends(),
-replica.newRecords(), payloadReaders, tables, source, listener, installer);
+                    group,
+                    paths,
+                    logSettings,
+                    replica.ends(),
+                    replica.newRecords(),
+                    payloadReaders,
+                    tables,
+                    source,
+                    listener,
+                    installer);
             replica.group().open(peers, machine);
             replica.opened(machine);
         } catch (IOException | RuntimeException e) {

@@ -217,7 +217,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
                 .setRecordCount(batch.recordCount())
                 .setCrc(batch.crc())
                 .setMaxTimestampMs(batch.maxTimestampMs())
-.setSkipLive(terms.skipsLive);
+                .setSkipLive(terms.skipsLive);
         if (sequence != null) {
             header.setProducerId(sequence.producerId())
                     .setProducerEpoch(sequence.epoch())

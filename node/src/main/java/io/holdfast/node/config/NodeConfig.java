@@ -89,6 +89,7 @@ public record NodeConfig(
             long nodeBytesInFlightMax,
             long scheduledBytesMax,
             int connectionsMax,
+            int subscriptionsMax,
             int partitionsPerTopicMax) {}
 
     /** Determines when a partition removes an idempotent producer. */
@@ -194,6 +195,7 @@ public record NodeConfig(
                         read.longSize(Setting.LIMITS_NODE_IN_FLIGHT),
                         read.longSize(Setting.LIMITS_SCHEDULED_SIZE),
                         read.integer(Setting.LIMITS_CONNECTIONS, 1, Integer.MAX_VALUE),
+                        read.integer(Setting.LIMITS_SUBSCRIPTIONS, 1, Integer.MAX_VALUE),
                         read.integer(Setting.LIMITS_PARTITIONS_PER_TOPIC, 1, 1 << 20)),
                 new ProducerLimits(
                         read.duration(Setting.PRODUCERS_IDLE_EXPIRY),

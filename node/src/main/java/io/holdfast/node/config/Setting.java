@@ -53,6 +53,7 @@ public enum Setting {
     LIMITS_NODE_IN_FLIGHT("limits.node-in-flight", "64MiB"),
     LIMITS_SCHEDULED_SIZE("limits.scheduled-size", "4GiB"),
     LIMITS_CONNECTIONS("limits.connections", "8000"),
+    LIMITS_SUBSCRIPTIONS("limits.subscriptions", "100000"),
     LIMITS_PARTITIONS_PER_TOPIC("limits.partitions-per-topic", "10000"),
     PRODUCERS_IDLE_EXPIRY("producers.idle-expiry", "24h"),
     PRODUCERS_NAMED_IDLE_EXPIRY("producers.named-idle-expiry", "720h"),

@@ -1,7 +1,5 @@
 package io.holdfast.node.log;
 
-import io.holdfast.v1.PublishRequest;
-import io.holdfast.v1.PublishResponse;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
@@ -27,6 +25,8 @@ import io.holdfast.v1.LookupOffsetsResponse;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;

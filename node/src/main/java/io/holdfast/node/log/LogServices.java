@@ -1,11 +1,11 @@
 package io.holdfast.node.log;
 
-import io.holdfast.v1.PublishRequest;
-import io.holdfast.v1.PublishResponse;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

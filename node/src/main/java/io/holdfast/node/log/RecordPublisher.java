@@ -1,10 +1,10 @@
 package io.holdfast.node.log;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;

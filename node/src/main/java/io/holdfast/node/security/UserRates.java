@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.RateLimit;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.v1.ErrorReason;
@@ -137,6 +138,45 @@ public final class UserRates {
         return areLeased
                 ? leased(user, recordBytes, LEASED_WAIT_NANOS_MAX)
                 : turn(context, throttle -> throttle.response(recordBytes, 0, clock.getAsLong()));
+    }
+
+    /** Whether the methods for messages of subjects have anything to count for this principal. */
+    public boolean hasLimits(Principal principal) {
+        return throttles.of(principal) != null;
+    }
+
+    /**
+     * Counts a message that its sender does not await, and that therefore cannot wait. It is one request.
+     *
+     * @return whether the user has exceeded a limit, so that the next message should wait for {@link #nextMessage}
+     */
+    public boolean countMessage(Principal principal, int bytes) {
+        UserThrottle throttle = throttles.of(principal);
+        if (throttle == null) {
+            return false;
+        }
+        long now = clock.getAsLong();
+        throttle.request(bytes, false, Long.MAX_VALUE, now);
+        return throttle.publishWaitNanos(now) > 0;
+    }
+
+    /** Completes when the limits permit the next message. Fails if the client leaves before. */
+    public CompletableFuture<Void> nextMessage(RequestContext context) {
+        return turn(context, throttle -> throttle.publishWaitNanos(clock.getAsLong()));
+    }
+
+    /** Completes when the limits permit a message of a request that has had its own turn. Fails at once if the deadline comes first. */
+    public CompletableFuture<Void> admitMessage(RequestContext context, int bytes) {
+        UserThrottle throttle = throttles.of(context.principal());
+        long patience = patienceNanos(context);
+        long wait = throttle == null ? 0 : throttle.records(bytes, patience, clock.getAsLong());
+        return wait > patience ? exceeded(context, wait) : pause(wait);
+    }
+
+    /** Counts a live message for its subscriber. Returns false, and counts nothing, if the user has exceeded the limit for consuming. */
+    public boolean countLive(Principal principal, int bytes) {
+        UserThrottle throttle = throttles.of(principal);
+        return throttle == null || throttle.response(bytes, 0, clock.getAsLong()) == 0;
     }
 
     /** Asks until the turn has come, so that a client that leaves meanwhile pays nothing. */

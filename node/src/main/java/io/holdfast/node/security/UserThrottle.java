@@ -41,6 +41,20 @@ final class UserThrottle {
         return Math.max(requests.waitNanos(nowNanos), consumes ? consume.waitNanos(nowNanos) : 0);
     }
 
+    /** Takes a turn for records of a request that has had its own turn. */
+    synchronized long records(int bytes, long patienceNanos, long nowNanos) {
+        long wait = publish.waitNanos(nowNanos);
+        if (wait <= patienceNanos) {
+            publish.charge(bytes, nowNanos);
+        }
+        return wait;
+    }
+
+    /** The time until the turn of a request that writes records. Takes nothing. */
+    long publishWaitNanos(long nowNanos) {
+        return Math.max(requests.waitNanos(nowNanos), publish.waitNanos(nowNanos));
+    }
+
     /** Takes a turn for a response with records. */
     synchronized long response(int bytes, long patienceNanos, long nowNanos) {
         long wait = consume.waitNanos(nowNanos);
