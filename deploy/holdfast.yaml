@@ -155,6 +155,14 @@ transactions:
   # Opening a new id removes ids that were unused for this time.
   idle-expiry: 168h
 
+live:
+  # Number of subscriptions to subjects on this node. Each takes about 400 bytes of heap.
+  subscriptions: 200000
+  # Live messages that wait for one connection or stream, and for all of them together. A subscriber that is further behind
+  # loses messages. When the second limit is near, the subscribers that are furthest behind lose messages first.
+  subscriber-pending: 64MiB
+  node-pending: 128MiB
+
 producers:
   # A partition forgets an idempotent producer that has sent no batch for this time. The second time is for producers with
   # a name.

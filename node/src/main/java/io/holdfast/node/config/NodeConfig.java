@@ -65,6 +65,7 @@ public record NodeConfig(
         Limits limits,
         ProducerLimits producers,
         TransactionLimits transactions,
+        LiveLimits live,
         Security security,
         Duration shutdownTimeout,
         Map<Setting, String> values) {
@@ -202,6 +203,7 @@ public record NodeConfig(
                         read.duration(Setting.PRODUCERS_NAMED_IDLE_EXPIRY),
                         read.integer(Setting.PRODUCERS_PER_PARTITION, 1, Integer.MAX_VALUE)),
                 TransactionLimits.of(read),
+                LiveLimits.of(read),
                 security(read, bindHost.isEmpty() ? host : bindHost),
                 read.duration(Setting.SHUTDOWN_TIMEOUT),
                 Map.copyOf(values));

@@ -1,0 +1,137 @@
+package io.holdfast.node.live;
+
+/**
+ * Counts the bytes that wait for one connection or stream, and decides whether a further message fits. Its owner keeps the messages: it
+ * calls {@link #offer} before it queues one, and {@link #release} when bytes have left the process. Any thread.
+ */
+public final class Backlog implements AutoCloseable {
+    /** The node's budget is reserved in such steps, so that most messages do not touch it. */
+    private static final long STEP_BYTES = 2 << 10;
+
+    /** Publishers do not wait for a subscriber that has read nothing for this time. */
+    private static final long PROGRESS_NANOS = 1_000_000_000;
+
+    static final int PAUSE_MS_MAX = 100;
+
+    private final BacklogBudget budget;
+    private final Runnable discard;
+
+    // Guarded by this object.
+    private long pending;
+    private long reserved;
+    private long dropped;
+    private boolean isClosed;
+
+    /** It has lost messages, and has not been empty since. */
+    private volatile boolean isSlow;
+
+    private volatile int pauseMs;
+    private volatile long progressNanos;
+
+    Backlog(BacklogBudget budget, Runnable discard) {
+        this.budget = budget;
+        this.discard = discard;
+    }
+
+    /** Returns false if the message does not fit. It then counts as dropped. An empty backlog takes a message above its limit too. */
+    public boolean offer(long bytes) {
+        synchronized (this) {
+            if (isClosed) {
+                return false;
+            }
+            if (pending + bytes <= reserved) {
+                pending += bytes;
+                return true;
+            }
+        }
+        budget.reclaimIfScarce();
+        return reserve(bytes);
+    }
+
+    private synchronized boolean reserve(long bytes) {
+        if (isClosed) {
+            return false;
+        }
+        long needed = Math.max(reserved, roundedUp(pending + bytes));
+        if (needed > reserved && !budget.grow(reserved, needed, isSlow)) {
+            isSlow = true;
+            countDropped(1);
+            return false;
+        }
+        if (pending == 0) {
+            progressNanos = budget.now();
+        }
+        pending += bytes;
+        setReserved(needed);
+        return true;
+    }
+
+    private static long roundedUp(long bytes) {
+        return (bytes + STEP_BYTES - 1) & -STEP_BYTES;
+    }
+
+    private void setReserved(long bytes) {
+        reserved = bytes;
+        // From half of its share on, the pause grows with the square of the excess.
+        double excess = Math.min(1, 2 * budget.fill(bytes) - 1);
+        pauseMs = excess <= 0 ? 0 : (int) Math.ceil(PAUSE_MS_MAX * excess * excess);
+    }
+
+    /** Bytes that {@link #offer} has accepted no longer wait. Does nothing after {@link #close}. */
+    public synchronized void release(long bytes) {
+        pending = Math.max(0, pending - bytes);
+        progressNanos = budget.now();
+        if (pending == 0) {
+            isSlow = false;
+        }
+        long needed = roundedUp(pending);
+        if (needed < reserved) {
+            budget.shrink(reserved, needed);
+            setReserved(needed);
+        }
+    }
+
+    /** Counts messages that the owner has accepted and then discarded. It releases their bytes as usual. */
+    public synchronized void countDropped(long messages) {
+        dropped += messages;
+        budget.dropped.inc(messages);
+    }
+
+    /** The number of dropped messages since the previous call. */
+    public synchronized long takeDropped() {
+        long count = dropped;
+        dropped = 0;
+        return count;
+    }
+
+    public synchronized long pendingBytes() {
+        return pending;
+    }
+
+    boolean isBehind() {
+        return pauseMs > 0 || isSlow;
+    }
+
+    /** How long publishers should wait for this subscriber. A subscriber that is stuck, or loses messages anyway, delays nobody. */
+    int pauseMs() {
+        int pause = pauseMs;
+        return pause == 0 || isSlow || nanosWithoutProgress() > PROGRESS_NANOS ? 0 : pause;
+    }
+
+    long nanosWithoutProgress() {
+        return budget.now() - progressNanos;
+    }
+
+    void evict() {
+        isSlow = true;
+        discard.run();
+    }
+
+    /** Releases all bytes. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        release(pending);
+        budget.closed(this);
+    }
+}

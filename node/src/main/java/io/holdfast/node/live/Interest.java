@@ -1,0 +1,17 @@
+package io.holdfast.node.live;
+
+import io.holdfast.node.live.LiveMessage.Origin;
+import io.holdfast.subject.SubjectFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that subscribers want. Nodes announce each interest once, however many subscribers have it.
+ *
+ * @param group the live group; null if each subscriber gets each message
+ * @param coversNames whether it matches records whose subject is the name of their topic
+ */
+record Interest(SubjectFilter filter, @Nullable String group, boolean wantsLogs, boolean coversNames) {
+    boolean accepts(Origin origin) {
+        return origin == Origin.PUBLISHER || (wantsLogs && (origin == Origin.LOG || coversNames));
+    }
+}

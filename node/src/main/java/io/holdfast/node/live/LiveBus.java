@@ -1,0 +1,152 @@
+package io.holdfast.node.live;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.config.LiveLimits;
+import io.holdfast.node.live.LiveMessage.Origin;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.ErrorReason;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers messages to the present subscribers, at most once. A node has one bus. It checks no permissions and stores nothing. Any thread;
+ * no method blocks.
+ */
+public final class LiveBus {
+    public static final int GROUP_BYTES_MAX = 256;
+
+    private final LiveLimits limits;
+    private final LiveMetrics metrics;
+    private final BacklogBudget budget;
+    private final TargetTable targets = new TargetTable();
+    private final AtomicInteger subscriptions = new AtomicInteger();
+    private final List<LogListener> logListeners = new CopyOnWriteArrayList<>();
+
+    public LiveBus(LiveLimits limits, MetricRegistry registry) {
+        this.limits = limits;
+        metrics = new LiveMetrics(registry);
+        budget = new BacklogBudget(limits, metrics.droppedSlow, System::nanoTime);
+        registry.register("holdfast.live.subscriptions", (Gauge<Integer>) subscriptions::get);
+        registry.register("holdfast.live.pending.bytes", (Gauge<Long>) budget::usedBytes);
+    }
+
+    /**
+     * The subscription gets this node's messages at once, and those of the other nodes after {@link #announced}.
+     *
+     * @param group of all subscriptions in the cluster that have this group and match a message, one gets it
+     * @param wantsLogs whether it also gets the records that are written to topics
+     * @throws Refusal INVALID_REQUEST for an invalid group, and QUOTA_EXCEEDED if the node has too many subscriptions
+     */
+    public LiveSubscription subscribe(
+            SubjectFilter filter, @Nullable String group, boolean wantsLogs, LiveReceiver receiver) {
+        if (group != null) {
+            checkGroup(group);
+        }
+        if (subscriptions.incrementAndGet() > limits.subscriptionsMax()) {
+            subscriptions.decrementAndGet();
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                    "end other subscriptions, use another node, or raise live.subscriptions: this node has "
+                            + limits.subscriptionsMax());
+        }
+        Interest interest = new Interest(filter, group, wantsLogs, wantsLogs && filter.isExact());
+        LiveSubscription subscription = new LiveSubscription(this, interest, receiver);
+        targets.add(subscription);
+        added(interest);
+        return subscription;
+    }
+
+    private static void checkGroup(String group) {
+        if (group.isEmpty()
+                || group.getBytes(StandardCharsets.UTF_8).length > GROUP_BYTES_MAX
+                || group.chars().anyMatch(c -> c == ' ' || Character.isISOControl(c))) {
+            throw Refusal.invalid("give the live group a name of 1 to " + GROUP_BYTES_MAX
+                    + " bytes, without spaces or control characters");
+        }
+    }
+
+    private void added(Interest interest) {
+        if (interest.wantsLogs()) {
+            logListeners.forEach(listener -> listener.wanted(interest.filter(), interest.coversNames()));
+        }
+    }
+
+    void remove(LiveSubscription subscription) {
+        targets.remove(subscription);
+        subscriptions.decrementAndGet();
+    }
+
+    /** Completes when every reachable node knows all subscriptions so far, and after 1 s at the latest. It never fails. */
+    public CompletableFuture<Void> announced() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Delivers a message on the calling thread. If it has a reply subject and no home, and no subscriber takes it, the subscriptions of
+     * the reply subject on this node get {@link LiveReceiver#noResponders}: during this call, or when the other nodes have answered.
+     *
+     * @param sender is passed to the receivers on this node. It may be a {@link PausableSender}
+     * @return false if no subscriber is interested
+     */
+    public boolean publish(LiveMessage message, @Nullable Object sender) {
+        metrics.in.inc();
+        Delivery delivery = new Delivery(message, sender);
+        delivery.toAll(targets.match(message.subject()));
+        if (delivery.taken == 0) {
+            noResponders(message);
+            return false;
+        }
+        metrics.out.inc(delivery.taken);
+        if (delivery.pauseMs > 0 && sender instanceof PausableSender pausable) {
+            pausable.pause(delivery.pauseMs);
+        }
+        return true;
+    }
+
+    private void noResponders(LiveMessage message) {
+        Subject replyTo = message.replyTo();
+        if (replyTo == null || message.home() != null || message.origin() != Origin.PUBLISHER) {
+            return;
+        }
+        for (FilterTargets filter : targets.match(replyTo)) {
+            for (LiveSubscription subscription : filter.audience().subscriptions) {
+                if (!subscription.isClosed()) {
+                    subscription.receiver.noResponders(replyTo);
+                }
+            }
+        }
+    }
+
+    /**
+     * Opens the backlog of a connection or stream. Its owner must close it.
+     *
+     * @param discard is called if the subscriber reads nothing and the node needs the memory. The owner must then release the bytes soon,
+     *     by discarding the messages or by closing the connection. It runs inside {@link Backlog#offer} of any backlog, so it must pass
+     *     work that needs a lock to an executor
+     */
+    public Backlog openBacklog(Runnable discard) {
+        return budget.open(discard);
+    }
+
+    /** The listener learns of interest from now on. */
+    public void watchLogs(LogListener listener) {
+        logListeners.add(listener);
+    }
+
+    /** Whether any node wants records from a topic that lists this filter. It visits all filters with the same first token. */
+    public boolean wantsListed(SubjectFilter listed) {
+        return targets.anyOverlaps(listed, interest -> interest.accepts(Origin.LOG));
+    }
+
+    /** Whether any node wants the records whose subject is this name of their topic. */
+    public boolean wantsByName(Subject name) {
+        return targets.anyOverlaps(SubjectFilter.of(name), interest -> interest.accepts(Origin.LOG_BY_NAME));
+    }
+}

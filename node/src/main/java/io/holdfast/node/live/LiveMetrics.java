@@ -1,0 +1,20 @@
+package io.holdfast.node.live;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+
+/** The counters of live messages. */
+final class LiveMetrics {
+    /** Published on this node. */
+    final Counter in;
+    /** Handed to subscriptions of this node, including those that their backlogs then dropped. */
+    final Counter out;
+
+    final Counter droppedSlow;
+
+    LiveMetrics(MetricRegistry registry) {
+        in = registry.counter("holdfast.live.messages.in");
+        out = registry.counter("holdfast.live.messages.out");
+        droppedSlow = registry.counter("holdfast.live.dropped.slow");
+    }
+}

@@ -1,0 +1,26 @@
+package io.holdfast.node.live;
+
+import io.holdfast.subject.Subject;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the messages of a subscription. Its methods run on the threads of publishers, several at a time, and must neither block nor throw.
+ * They may use the bus. A call can still arrive shortly after the subscription was closed.
+ */
+public interface LiveReceiver {
+    /**
+     * @param sender as given to {@link LiveBus#publish}, so that a client can decline its own messages; null if the message was published
+     *     on another node
+     * @return false to decline the message: the receiver does not count as a responder, and another member of its live group gets the
+     *     message. True if the receiver took the message, or dropped it because its backlog is full
+     */
+    boolean receive(LiveMessage message, @Nullable Object sender);
+
+    /** No subscriber took a message with this reply subject. The message was published on this node. */
+    default void noResponders(Subject replyTo) {}
+
+    /** Where the receiver's messages wait. If it is far behind, publishers pause, and a live group prefers its other members. */
+    default @Nullable Backlog backlog() {
+        return null;
+    }
+}
