@@ -41,7 +41,7 @@ public final class BatchSplit {
             if (split.largestRecordBytes > RecordBatch.PLAIN_BYTES_MAX / 2) {
                 throw new BatchTooLargeException("a record takes " + split.largestRecordBytes + " bytes decompressed");
             }
-            plain.forEach((delta, record) -> split.add(record));
+            plain.forEach(delta -> true, (delta, record) -> split.add(record));
         }
         split.finishPart();
         if (split.bytes > bytesMax) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,13 +161,18 @@ final class PlainRecords implements AutoCloseable {
 
     // ---- decoding, after the check
 
-    void forEach(RecordBatch.Visitor visitor) throws InvalidBatchException {
+    void forEach(IntPredicate isWanted, RecordBatch.Visitor visitor) throws InvalidBatchException {
         ByteBuffer in = body.duplicate();
         for (int i = 0; i < count; i++) {
-            Varints.readInt(in); // length
+            int length = Varints.readInt(in);
+            int end = in.position() + length;
             in.get(); // attributes
             long timestamp = baseTimestamp + Varints.readLong(in);
             int offsetDelta = Varints.readInt(in);
+            if (!isWanted.test(offsetDelta)) {
+                in.position(end);
+                continue;
+            }
             byte[] key = readField(in);
             byte[] value = readField(in);
             visitor.visit(offsetDelta, new LogRecord(timestamp, key, value, readHeaders(in)));

@@ -289,9 +289,13 @@ public final class RecordBatch {
      * @param plainBytesMax limit of the decompressed size
      */
     public void forEach(int plainBytesMax, Visitor visitor) throws InvalidBatchException {
+        forEach(plainBytesMax, offsetDelta -> true, visitor);
+    }
+
+    private void forEach(int plainBytesMax, IntPredicate isWanted, Visitor visitor) throws InvalidBatchException {
         try (PlainRecords records = plain(plainBytesMax)) {
             records.check(HEADERS_MAX);
-            records.forEach(visitor);
+            records.forEach(isWanted, visitor);
         }
     }
 
@@ -303,12 +307,19 @@ public final class RecordBatch {
      * @param firstDelta offset delta of the first record to return
      */
     public void forEachStored(int firstDelta, Visitor visitor) {
+        forEachStored(firstDelta, offsetDelta -> true, visitor);
+    }
+
+    /** Like {@link #forEachStored(int, Visitor)}, but decodes only the records whose offset deltas are wanted. */
+    public void forEachStored(int firstDelta, IntPredicate isWanted, Visitor visitor) {
         try {
-            forEach(PLAIN_BYTES_MAX, visitor);
+            forEach(PLAIN_BYTES_MAX, isWanted, visitor);
         } catch (InvalidBatchException e) {
             byte[] reason = String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8);
             RecordHeader header = new RecordHeader(HeaderNames.UNDECODABLE, reason);
-            visitor.visit(firstDelta, new LogRecord(maxTimestampMs(), null, null, List.of(header)));
+            if (isWanted.test(firstDelta)) {
+                visitor.visit(firstDelta, new LogRecord(maxTimestampMs(), null, null, List.of(header)));
+            }
         }
     }
 

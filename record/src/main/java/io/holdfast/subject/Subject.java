@@ -3,6 +3,7 @@ package io.holdfast.subject;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What a message is about: a list of tokens, written with dots, such as {@code orders.eu.created}. A token has any characters except dots,
  * spaces and control characters, and is not a wildcard. Immutable.
  */
-public final class Subject {
+public final class Subject implements Comparable<Subject> {
     /** Of a subject or filter in UTF-8, with its dots. */
     public static final int BYTES_MAX = 512;
 
@@ -52,6 +53,12 @@ public final class Subject {
 
     public List<String> tokens() {
         return tokens;
+    }
+
+    /** Compares token by token, and tokens by their bytes in UTF-8. */
+    @Override
+    public int compareTo(Subject other) {
+        return Arrays.compareUnsigned(SubjectKeys.of(this), SubjectKeys.of(other));
     }
 
     @Override

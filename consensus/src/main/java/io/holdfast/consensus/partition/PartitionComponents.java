@@ -18,6 +18,7 @@ import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.schedule.ScheduledRecord;
+import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.consensus.transaction.ReplicaTransactions;
 import io.holdfast.consensus.transaction.coordinator.TransactionTable;
@@ -44,7 +45,9 @@ public record PartitionComponents(
             TransactionTable.TYPE);
 
     List<ReplicaComponent> of(PartitionReplica replica) {
+        ReplicaSubjects subjects = new ReplicaSubjects(replica.log());
         return List.<ReplicaComponent>of(
+                subjects,
                 new ReplicaProducers(replica),
                 new ReplicaQueues(replica, queues),
                 new ReplicaConsumerGroups(replica, consumerGroups),

@@ -16,6 +16,7 @@ import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
+import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.transaction.OpenTransaction;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ComponentCommand;
@@ -268,6 +269,10 @@ public final class PartitionReplica implements Replica {
 
     public ReplicaMessageIds messageIds() {
         return component(ReplicaMessageIds.class);
+    }
+
+    public ReplicaSubjects subjects() {
+        return component(ReplicaSubjects.class);
     }
 
     public ReplicaCompaction compaction() {

@@ -1,5 +1,7 @@
 package io.holdfast.node.log;
 
+import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.Channel;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
@@ -7,14 +9,13 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.ReadConsistency;
-import io.holdfast.v1.ReadRequest;
-import io.holdfast.v1.ReadResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Repeats a read that has met damage on the other replicas, for callers that cannot choose a replica. Any thread. */
 public final class IntactReplicas {
@@ -27,26 +28,36 @@ public final class IntactReplicas {
         this.node = node;
     }
 
-    /** The result of a read, or else that of the first other replica that can answer. If none can, the read's failure. */
-    CompletableFuture<ReadResponse> orElsewhere(
-            CompletableFuture<ReadResponse> read, RequestContext context, GroupId group, ReadRequest request) {
+    /**
+     * The result of a read, or else that of the first other replica that can answer. If none can, the read's failure.
+     *
+     * @param remote repeats the read on another node, with this consistency
+     */
+    <R> CompletableFuture<R> orElsewhere(
+            CompletableFuture<R> read,
+            RequestContext context,
+            GroupId group,
+            BiFunction<Channel, ReadConsistency, ListenableFuture<R>> remote) {
         return read.exceptionallyCompose(failure -> {
             if (context.isForwarded() || !isDamage(failure)) {
                 return CompletableFuture.failedFuture(FutureFailures.of(failure));
             }
             // A replica that lags must not deny records that the damaged one has.
-            ReadRequest current = request.toBuilder()
-                    .setConsistency(ReadConsistency.newBuilder().setLeader(true))
-                    .build();
+            ReadConsistency current =
+                    ReadConsistency.newBuilder().setLeader(true).build();
             List<Integer> others = new ArrayList<>(node.state().placement(group));
             others.remove((Integer) node.state().nodeId());
-            return ask(others, context, current, Errors.refusal(failure), true);
+            return ask(others, context, to -> remote.apply(to, current), Errors.refusal(failure), true);
         });
     }
 
     /** @param isEverywhere whether each replica that was asked so far has the damage */
-    private CompletableFuture<ReadResponse> ask(
-            List<Integer> others, RequestContext context, ReadRequest request, Refusal damage, boolean isEverywhere) {
+    private <R> CompletableFuture<R> ask(
+            List<Integer> others,
+            RequestContext context,
+            Function<Channel, ListenableFuture<R>> request,
+            Refusal damage,
+            boolean isEverywhere) {
         if (others.isEmpty()) {
             return CompletableFuture.failedFuture(
                     isEverywhere
@@ -63,11 +74,7 @@ public final class IntactReplicas {
             return ask(rest, context, request, damage, false);
         }
         return node.forwarder()
-                .runOn(
-                        context,
-                        other,
-                        () -> CompletableFuture.<ReadResponse>failedFuture(damage),
-                        to -> LogServiceGrpc.newFutureStub(to).read(request))
+                .runOn(context, other, () -> CompletableFuture.<R>failedFuture(damage), request)
                 .exceptionallyCompose(
                         failure -> ask(rest, context, request, damage, isEverywhere && isDamage(failure)));
     }

@@ -27,6 +27,8 @@ import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
+import io.holdfast.v1.ReadLastValuesRequest;
+import io.holdfast.v1.ReadLastValuesResponse;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
@@ -47,6 +49,7 @@ public final class LogOperations {
     private final TransactionalBatches publisher;
     private final RecordPublisher records;
     private final Reads reads;
+    private final LastValueReads lastValues;
     private final IntactReplicas intact;
     private final ProducerIds producerIds;
 
@@ -56,6 +59,7 @@ public final class LogOperations {
         this.publisher = new TransactionalBatches(node.state(), appends, transactions);
         this.records = new RecordPublisher(node, appends, publisher);
         this.reads = reads;
+        this.lastValues = new LastValueReads(node, reads);
         this.producerIds =
                 new ProducerIds(node.metadata(), node.config().producers().namedIdleExpiry());
     }
@@ -70,6 +74,7 @@ public final class LogOperations {
                 .streaming(LogServiceGrpc.getPublishBatchesMethod(), publishing(PublishMessages.SEVERAL))
                 .unary(LogServiceGrpc.getReadMethod(), this::read)
                 .streaming(LogServiceGrpc.getReadStreamMethod(), (context, to) -> new ReadStreamCall(to, node, reads))
+                .unary(LogServiceGrpc.getReadLastValuesMethod(), this::readLastValues)
                 .unary(LogServiceGrpc.getLookupOffsetsMethod(), this::lookupOffsets)
                 .build();
     }
@@ -131,13 +136,36 @@ public final class LogOperations {
     }
 
     private CompletableFuture<ReadResponse> read(RequestContext context, ReadRequest request) {
+        reads.checkFilters(request);
         GroupId group = node.state().group(request.getPartition());
         CompletableFuture<ReadResponse> read = onReplica(
                 context,
                 group,
                 () -> reads.read(group, request, context.deadlineNanos()),
                 leader -> LogServiceGrpc.newFutureStub(leader).read(request));
-        return intact.orElsewhere(read, context, group, request);
+        return intact.orElsewhere(
+                read,
+                context,
+                group,
+                (to, consistency) -> LogServiceGrpc.newFutureStub(to)
+                        .read(request.toBuilder().setConsistency(consistency).build()));
+    }
+
+    private CompletableFuture<ReadLastValuesResponse> readLastValues(
+            RequestContext context, ReadLastValuesRequest request) {
+        GroupId group = node.state().group(request.getPartition());
+        CompletableFuture<ReadLastValuesResponse> read = onReplica(
+                context,
+                group,
+                () -> lastValues.read(group, request, context.deadlineNanos()),
+                leader -> LogServiceGrpc.newFutureStub(leader).readLastValues(request));
+        return intact.orElsewhere(
+                read,
+                context,
+                group,
+                (to, consistency) -> LogServiceGrpc.newFutureStub(to)
+                        .readLastValues(
+                                request.toBuilder().setConsistency(consistency).build()));
     }
 
     private CompletableFuture<LookupOffsetsResponse> lookupOffsets(

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private static final long OPEN_TIMEOUT_SECONDS = 5;
     private static final long SIGN_OF_LIFE_SECONDS = 5;
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Slices sent in one step, before other streams get the thread. */
     private static final int SLICES_PER_STEP = 8;
 
@@ -47,6 +48,8 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private volatile Runnable stopWaiting = () -> {};
     private long recordCredit;
     private long byteCredit;
+    private long sentNanos = System.nanoTime();
+    private boolean hasReachedEnd;
 
     private static final class Open {
         final GroupId group;
@@ -99,6 +102,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
             throw Refusal.invalid("use another stream: this one is already open");
         }
         opening = true;
+        reads.checkFilters(request);
         GroupId group = node.state().group(request.getPartition());
         PartitionReplica replica = reads.replica(group);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_TIMEOUT_SECONDS);
@@ -162,6 +166,9 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                     return;
                 }
                 sendSlice(read);
+                if (read.request.getSubjectsCount() > 0) {
+                    break; // a search is the work of many slices
+                }
             }
             wake();
         } catch (RuntimeException e) {
@@ -186,12 +193,26 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                 .build();
         try (SliceMemory.Lease memory = reads.sliceMemory().lease()) {
             ReadResponse response = reads.slice(read.group, read.replica, bounded, read.offset, memory);
-            recordCredit -= records(response, read.offset);
-            byteCredit -= Math.max(1, response.getSerializedSize());
+            long from = read.offset;
             read.offset = response.getNextOffset();
+            if (read.request.getSubjectsCount() == 0 || response.getRecordsCount() > 0) {
+                recordCredit -= records(response, from);
+                byteCredit -= Math.max(1, response.getSerializedSize());
+            } else if (!isProgressDue(read, response)) {
+                return;
+            }
+            sentNanos = System.nanoTime();
+            hasReachedEnd |= read.offset >= response.getHighWatermark();
             // The response is encoded when this call returns.
             to.send(ReadStreamResponse.newBuilder().setResponse(response).build());
         }
+    }
+
+    /** Whether to tell the client that the stream has passed records that do not match. That costs no credit. */
+    private boolean isProgressDue(Open read, ReadResponse response) {
+        return read.offset >= read.until()
+                || (!hasReachedEnd && read.offset >= response.getHighWatermark())
+                || System.nanoTime() - sentNanos >= PROGRESS_NANOS;
     }
 
     /** Number of records in a response, without records in the batches that were not requested and without missing offsets. */

@@ -5,10 +5,13 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.subject.SubjectSelection;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
@@ -20,6 +23,7 @@ import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -237,11 +241,58 @@ public final class Reads {
             }
             // Answers shortly before the caller's deadline.
             long wakeAt = Math.min(System.nanoTime() + waitNanos, deadline - TimeUnit.MILLISECONDS.toNanos(20));
-            return readable(replica, isolation, offset, wakeAt).thenApply(there -> {
-                checkInUse(group, replica);
-                return slice(group, replica, request, offset);
-            });
+            CompletableFuture<ReadResponse> result = new CompletableFuture<>();
+            waitForRecords(group, replica, request, offset, wakeAt, result);
+            return result;
         });
+    }
+
+    /** A read with filters continues to wait while only other records arrive. */
+    private void waitForRecords(
+            GroupId group,
+            PartitionReplica replica,
+            ReadRequest request,
+            long offset,
+            long wakeAt,
+            CompletableFuture<ReadResponse> result) {
+        readable(replica, Isolation.of(request.getUncommitted()), offset, wakeAt)
+                .thenAccept(there -> {
+                    checkInUse(group, replica);
+                    ReadResponse response = slice(group, replica, request, offset);
+                    long next = response.getNextOffset();
+                    if (request.getSubjectsCount() > 0
+                            && response.getRecordsCount() == 0
+                            && (!request.hasUntilOffset() || next < request.getUntilOffset())
+                            && wakeAt - System.nanoTime() > 0) {
+                        executor.execute(() -> waitForRecords(group, replica, request, next, wakeAt, result));
+                    } else {
+                        result.complete(response);
+                    }
+                })
+                .exceptionally(failure -> {
+                    result.completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    /** @throws Refusal if the read has filters that cannot be applied */
+    void checkFilters(ReadRequest request) {
+        if (request.getSubjectsCount() > 0 && request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
+            throw Refusal.invalid("read with subjects in READ_FORMAT_RECORDS: batches cannot be filtered");
+        }
+        SubjectNames.filters(request.getSubjectsList());
+    }
+
+    SubjectSelection selection(GroupId group, List<String> filters) {
+        TopicRow topic = state.image().topic(group.topicId());
+        if (topic == null) {
+            state.checkNotDeleted(group);
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: the node does not know the topic yet",
+                    Duration.ofMillis(100));
+        }
+        return new SubjectSelection(topic.getName(), SubjectNames.filters(filters));
     }
 
     /** An eighth of a response is reserved for the encoding of records and batches, because gRPC clients refuse larger responses. */
@@ -262,27 +313,32 @@ public final class Reads {
         long until = request.hasUntilOffset() ? Math.min(end, request.getUntilOffset()) : end;
         int bytesMax =
                 (int) Math.min(bytesMax(limits), request.getBytesMax() <= 0 ? BYTES_DEFAULT : request.getBytesMax());
-        LogSlice slice = replica.log().read(offset, until, bytesMax, memory);
+        int recordsMax = request.getRecordsMax() <= 0 ? RECORDS_DEFAULT : request.getRecordsMax();
         ReadResponse.Builder response = ReadResponse.newBuilder();
-        long next = offset;
-        if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
-            int epoch = LeaderEpochs.of(state.image().topic(group.topicId()));
-            if (epoch != LeaderEpochs.NONE) {
-                slice.parts().forEach(part -> RecordBatch.stampEpoch(part.bytes(), epoch));
-            }
-            response.setBatches(UnsafeByteOperations.unsafeWrap(slice.bytes()));
-            for (BatchEntry entry : slice.batches()) {
-                response.addBatchAppendTimesMs(entry.appendMs());
-            }
-            next = Math.max(next, Math.min(until, slice.nextOffset()));
+        long next;
+        if (request.getSubjectsCount() > 0) {
+            SubjectSelection selection = selection(group, request.getSubjectsList());
+            RecordConversion.Decoded found = RecordConversion.collect(
+                    receiver -> replica.subjects().read(selection, offset, until, receiver),
+                    group.partition(),
+                    recordsMax,
+                    bytesMax);
+            response.addAllRecords(found.records());
+            found.records().forEach(record -> metrics.readBytes.mark(record.getSerializedSize()));
+            next = found.nextOffset();
         } else {
-            int recordsMax = request.getRecordsMax() <= 0 ? RECORDS_DEFAULT : request.getRecordsMax();
-            RecordConversion.Decoded decoded =
-                    RecordConversion.decode(slice, group.partition(), offset, until, recordsMax, bytesMax);
-            response.addAllRecords(decoded.records());
-            next = decoded.nextOffset();
+            LogSlice slice = replica.log().read(offset, until, bytesMax, memory);
+            if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
+                addBatches(group, slice, response);
+                next = Math.max(offset, Math.min(until, slice.nextOffset()));
+            } else {
+                RecordConversion.Decoded decoded =
+                        RecordConversion.decode(slice, group.partition(), offset, until, recordsMax, bytesMax);
+                response.addAllRecords(decoded.records());
+                next = decoded.nextOffset();
+            }
+            metrics.readBytes.mark(slice.bytes().remaining());
         }
-        metrics.readBytes.mark(slice.bytes().remaining());
         long highWatermark = isolation.end(replica);
         ByteString token = request.getConsistency().hasSessionToken()
                 ? request.getConsistency().getSessionToken()
@@ -294,5 +350,16 @@ public final class Reads {
                         .setTerm(replica.group().term())
                         .setSessionToken(Headers.token(token, group, next)))
                 .build();
+    }
+
+    private void addBatches(GroupId group, LogSlice slice, ReadResponse.Builder response) {
+        int epoch = LeaderEpochs.of(state.image().topic(group.topicId()));
+        if (epoch != LeaderEpochs.NONE) {
+            slice.parts().forEach(part -> RecordBatch.stampEpoch(part.bytes(), epoch));
+        }
+        response.setBatches(UnsafeByteOperations.unsafeWrap(slice.bytes()));
+        for (BatchEntry entry : slice.batches()) {
+            response.addBatchAppendTimesMs(entry.appendMs());
+        }
     }
 }

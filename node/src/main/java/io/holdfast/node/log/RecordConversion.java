@@ -2,6 +2,7 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.subject.FoundRecord;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.HeaderNames;
@@ -18,6 +19,8 @@ import io.holdfast.v1.StoredRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the records of the API and those in batches. */
@@ -128,6 +131,10 @@ public final class RecordConversion {
             }
             isFull = bytesLeft <= 0 || records.size() == recordsMax;
         }
+
+        Decoded full() {
+            return new Decoded(records, records.get(records.size() - 1).getOffset() + 1);
+        }
     }
 
     /**
@@ -146,20 +153,38 @@ public final class RecordConversion {
             batch.forEachStored(entry.skippedRecords(), (offsetDelta, record) -> {
                 long offset = batch.baseOffset() + offsetDelta;
                 if (offset >= first && offset < until && !page.isFull) {
-                    page.add(StoredRecord.newBuilder()
-                            .setPartition(partition)
-                            .setOffset(offset)
-                            .setAppendTime(Headers.timestamp(entry.appendMs()))
-                            .setRecord(toApi(record))
-                            .build());
+                    page.add(toApi(partition, new FoundRecord(offset, entry.appendMs(), record)));
                 }
             });
             if (page.isFull) {
-                return new Decoded(
-                        page.records, page.records.get(page.records.size() - 1).getOffset() + 1);
+                return page.full();
             }
         }
         return new Decoded(page.records, Math.max(from, Math.min(until, slice.nextOffset())));
+    }
+
+    /**
+     * Like {@link #decode(LogSlice, int, long, long, int, long)}, for the records that a search finds.
+     *
+     * @param search passes records to a receiver until that returns false, and returns the offset at which to continue
+     */
+    static Decoded collect(
+            ToLongFunction<Predicate<FoundRecord>> search, int partition, int recordsMax, long bytesMax) {
+        Page page = new Page(recordsMax, bytesMax);
+        long next = search.applyAsLong(found -> {
+            page.add(toApi(partition, found));
+            return !page.isFull;
+        });
+        return page.isFull ? page.full() : new Decoded(page.records, next);
+    }
+
+    static StoredRecord toApi(int partition, FoundRecord found) {
+        return StoredRecord.newBuilder()
+                .setPartition(partition)
+                .setOffset(found.offset())
+                .setAppendTime(Headers.timestamp(found.appendMs()))
+                .setRecord(toApi(found.record()))
+                .build();
     }
 
     /** The records of a batch that {@link AppendValidator#accept} has checked, or that was created on this node. */

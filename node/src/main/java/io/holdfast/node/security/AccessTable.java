@@ -95,6 +95,9 @@ final class AccessTable {
                         ? List.of(Need.topic(
                                 ACTION_CONSUME, one.getOpen().getPartition().getTopic()))
                         : List.of());
+        put(
+                LogServiceGrpc.getReadLastValuesMethod(),
+                topic(ACTION_CONSUME, one -> one.getPartition().getTopic()));
         put(LogServiceGrpc.getLookupOffsetsMethod(), refusesSingleItems());
 
         put(QueueServiceGrpc.getPollMethod(), AccessTable::poll);

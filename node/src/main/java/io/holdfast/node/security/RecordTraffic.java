@@ -13,6 +13,7 @@ import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.ReadLastValuesResponse;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamResponse;
 import io.holdfast.v1.ReceiveResponse;
@@ -25,6 +26,7 @@ final class RecordTraffic {
     private static final Set<MethodDescriptor<?, ?>> CONSUMING = Set.of(
             LogServiceGrpc.getReadMethod(),
             LogServiceGrpc.getReadStreamMethod(),
+            LogServiceGrpc.getReadLastValuesMethod(),
             QueueServiceGrpc.getPollMethod(),
             QueueServiceGrpc.getReceiveMethod(),
             QueueGroupServiceGrpc.getPeekQueueGroupMethod(),
@@ -58,6 +60,9 @@ final class RecordTraffic {
     private static boolean hasRecords(Object response) {
         if (response instanceof ReadResponse read) {
             return read.getRecordsCount() > 0 || !read.getBatches().isEmpty();
+        }
+        if (response instanceof ReadLastValuesResponse page) {
+            return page.getRecordsCount() > 0;
         }
         if (response instanceof PollResponse poll) {
             return poll.getDeliveriesCount() > 0;

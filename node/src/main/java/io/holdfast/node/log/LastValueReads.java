@@ -1,0 +1,90 @@
+package io.holdfast.node.log;
+
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.subject.FoundRecord;
+import io.holdfast.consensus.subject.LastValues;
+import io.holdfast.consensus.subject.LastValues.Position;
+import io.holdfast.consensus.subject.SubjectSelection;
+import io.holdfast.node.request.Headers;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.Page;
+import io.holdfast.node.request.SubjectNames;
+import io.holdfast.v1.ReadConsistency;
+import io.holdfast.v1.ReadLastValuesRequest;
+import io.holdfast.v1.ReadLastValuesResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers ReadLastValues from the local replica. Any thread. */
+final class LastValueReads {
+    private final NodeContext node;
+    private final Reads reads;
+
+    LastValueReads(NodeContext node, Reads reads) {
+        this.node = node;
+        this.reads = reads;
+    }
+
+    CompletableFuture<ReadLastValuesResponse> read(GroupId group, ReadLastValuesRequest request, long deadline) {
+        SubjectSelection selection =
+                reads.selection(group, request.getSubjectsCount() == 0 ? List.of(">") : request.getSubjectsList());
+        Position token = request.getPageToken().isEmpty() ? null : LastValuesToken.parse(group, request.getPageToken());
+        PartitionReplica replica = reads.replica(group);
+        CompletableFuture<Void> fresh;
+        if (token == null) {
+            fresh = reads.fresh(replica, request.getConsistency(), deadline);
+        } else if (token.asOf() > replica.stableOffset()) { // the first page came from a replica that was ahead
+            fresh = reads.fresh(replica, ReadConsistency.getDefaultInstance(), deadline);
+        } else {
+            fresh = CompletableFuture.completedFuture(null);
+        }
+        return fresh.thenApplyAsync(
+                ok -> {
+                    reads.checkInUse(group, replica);
+                    Position from = token == null ? first(request, replica.stableOffset()) : token;
+                    if (from.asOf() > replica.stableOffset()) {
+                        throw LastValuesToken.invalid();
+                    }
+                    return page(group, replica, request, selection, from);
+                },
+                node.executor());
+    }
+
+    private static Position first(ReadLastValuesRequest request, long end) {
+        boolean isEarlier = request.hasUntilOffset() && Long.compareUnsigned(request.getUntilOffset(), end) < 0;
+        return Position.first(
+                isEarlier ? request.getUntilOffset() : end,
+                request.getAfterSubject().isEmpty() ? null : SubjectNames.subject(request.getAfterSubject()));
+    }
+
+    private ReadLastValuesResponse page(
+            GroupId group,
+            PartitionReplica replica,
+            ReadLastValuesRequest request,
+            SubjectSelection selection,
+            Position from) {
+        int recordsMax = Page.size(Math.max(0, request.getPageSize()));
+        LastValues.Page page = replica.subjects()
+                .lastValues(
+                        selection,
+                        from,
+                        recordsMax,
+                        Reads.bytesMax(node.config().limits()));
+        ReadLastValuesResponse.Builder response =
+                ReadLastValuesResponse.newBuilder().setNextOffset(from.asOf());
+        for (FoundRecord found : page.records()) {
+            response.addRecords(RecordConversion.toApi(group.partition(), found));
+            node.metrics().readBytes.mark(found.record().sizeInBytes());
+        }
+        Position next = page.next();
+        if (next != null) {
+            response.setNextPageToken(LastValuesToken.of(group, next));
+        }
+        return response.setHeader(node.headers()
+                        .header()
+                        .setTerm(replica.group().term())
+                        .setSessionToken(Headers.token(request.getConsistency().getSessionToken(), group, from.asOf())))
+                .build();
+    }
+}
