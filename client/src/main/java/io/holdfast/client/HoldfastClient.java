@@ -34,6 +34,7 @@ public final class HoldfastClient implements AutoCloseable {
     private final RoutingCache routes;
     private final UnaryCalls calls;
     private final TopicCheck check;
+    private final Subjects subjects;
     private final Closing closing;
     private final OpenParts consumers = new OpenParts();
     /** Closed last, because handlers of consumers may send records. */
@@ -47,6 +48,8 @@ public final class HoldfastClient implements AutoCloseable {
         routes = new RoutingCache(connections, timer);
         calls = new UnaryCalls(connections, settings.requestTimeout());
         check = new TopicCheck(connections);
+        subjects = new Subjects(calls, routes, timer, callbacks, consumers);
+        producers.add(() -> false, () -> subjects.close(CLOSE_PATIENCE));
         if (connections.areEncrypted()) {
             timer.scheduleWithFixedDelay(
                     connections::reloadCertificates, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
@@ -105,6 +108,11 @@ public final class HoldfastClient implements AutoCloseable {
     /** Copies stored records out of a cluster, and restores them. */
     public BackupAdmin backups() {
         return new BackupAdmin(calls);
+    }
+
+    /** Publishes and subscribes to subjects, and makes and answers requests. */
+    public Subjects subjects() {
+        return subjects;
     }
 
     public Producer newProducer() {
@@ -221,8 +229,8 @@ public final class HoldfastClient implements AutoCloseable {
     }
 
     /**
-     * Closes all producers, readers and consumers of this client, and then its connections. Producers have 10 s to send their records;
-     * close them first if they may need longer. Handlers of queue workers have 30 s to return. If a callback or a handler calls this
+     * Closes all producers, readers, consumers and subscriptions of this client, and then its connections. Records and messages have 10 s
+     * to be sent; flush them first if they may need longer. Handlers have 30 s to return. If a callback or a handler calls this
      * method, it returns at once.
      */
     @Override

@@ -10,6 +10,7 @@
  * <tr><td>share partitions, in order</td><td>{@link io.holdfast.client.GroupConsumer}</td></tr>
  * <tr><td>share records, one worker for each</td><td>{@link io.holdfast.client.QueueWorker},
  *     {@link io.holdfast.client.QueueConsumer}, {@link io.holdfast.client.QueueLeases}</td></tr>
+ * <tr><td>publish and subscribe, request and reply</td><td>{@link io.holdfast.client.Subjects}</td></tr>
  * <tr><td>write results and finish their inputs together</td><td>{@link io.holdfast.client.Transaction}</td></tr>
  * <tr><td>manage a cluster</td><td>the classes whose names end with {@code Admin}</td></tr>
  * </table>

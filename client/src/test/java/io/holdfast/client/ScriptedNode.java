@@ -68,6 +68,7 @@ final class ScriptedNode implements AutoCloseable {
     final BlockingQueue<LeaveConsumerGroupRequest> left = new LinkedBlockingQueue<>();
     final BlockingQueue<CommitOffsetsRequest> committed = new LinkedBlockingQueue<>();
     final ScriptedCoordinator coordinator = new ScriptedCoordinator();
+    final ScriptedSubjects subjects = new ScriptedSubjects();
     final BlockingQueue<SettleRequest> settled = new LinkedBlockingQueue<>();
     /** The result of each settlement of a single call. */
     volatile Supplier<SettleResult> settleResult = SettleResult::getDefaultInstance;
@@ -87,6 +88,7 @@ final class ScriptedNode implements AutoCloseable {
                 .addService(new Queues())
                 .addService(new Streams())
                 .addService(coordinator)
+                .addService(subjects)
                 .build()
                 .start();
         answerOnce();

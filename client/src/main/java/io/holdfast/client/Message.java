@@ -1,0 +1,63 @@
+package io.holdfast.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.Subject;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message to publish to a subject. Arrays are not copied, so do not change them until the message is acknowledged.
+ *
+ * @param subject tokens with dots between them, such as {@code orders.eu.created}
+ * @param key chooses the partition in the home of the subject; null: the subject chooses it
+ * @param replyTo the subject to which a receiver sends its reply; null for none
+ */
+public record Message(
+        String subject,
+        byte @Nullable [] key,
+        byte @Nullable [] value,
+        List<RecordHeader> headers,
+        @Nullable String replyTo) {
+
+    /** @throws IllegalArgumentException if a subject is invalid */
+    public Message {
+        Subject.parse(subject);
+        if (replyTo != null) {
+            Subject.parse(replyTo);
+        }
+        headers = List.copyOf(headers);
+    }
+
+    public static Message of(String subject, byte @Nullable [] value) {
+        return new Message(subject, null, value, List.of(), null);
+    }
+
+    /** A message whose value is a text in UTF-8. */
+    public static Message of(String subject, String text) {
+        return of(subject, text.getBytes(UTF_8));
+    }
+
+    public Message withKey(byte @Nullable [] key) {
+        return new Message(subject, key, value, headers, replyTo);
+    }
+
+    /** Adds a header whose value is a text in UTF-8. */
+    public Message withHeader(String name, String text) {
+        List<RecordHeader> more = new ArrayList<>(headers);
+        more.add(new RecordHeader(name, text.getBytes(UTF_8)));
+        return new Message(subject, key, value, more, replyTo);
+    }
+
+    public Message withReplyTo(@Nullable String replyTo) {
+        return new Message(subject, key, value, headers, replyTo);
+    }
+
+    /** Sets the message id. A home with a dedup window stores only the first message with this id, so it is safe to publish it again. */
+    public Message withMessageId(String id) {
+        return withHeader(HeaderNames.MESSAGE_ID, id);
+    }
+}
