@@ -44,7 +44,7 @@ const text = ({ field, isDuration }, { config }) => (isDuration ? span(seconds(c
  */
 export const queueSettings = (group, mayAlter, done) => html`
   <div class="title"><h2>Settings</h2>${mayAlter ? html`<button @click=${() => change(group, done)}>Change</button>` : nothing}</div>
-  <dl class="settings">${SETTINGS.map((setting) => html`
+  <dl class="settings"><div><dt>Subjects</dt><dd>${[group.config.subjects ?? []].flat().join(', ') || 'all'}</dd></div>${SETTINGS.map((setting) => html`
     <div><dt>${setting.label}</dt><dd>${setting.choices?.[text(setting, group)] ?? text(setting, group)}</dd></div>`)}</dl>`;
 
 /** @param {Group} group @param {() => void} done */

@@ -110,7 +110,7 @@ function figures(partitions) {
   const isDone = sum('ready') + sum('leased') + sum('waiting') === 0;
   const isDraining = partitions.every((one) => one.drain || Number(one.ready) + Number(one.leased) + Number(one.waiting) === 0);
   return html`<section class="figures" aria-label="Now">
-    ${figure('Ready', count(sum('ready')))}
+    ${figure('Ready', count(sum('ready')), partitions.some((one) => one.readyIsUpperBound) ? 'at most' : undefined)}
     ${figure('Leased', count(sum('leased')), 'a worker has them')}
     ${figure('Waiting', count(sum('waiting')), 'for a retry')}
     ${figure('Parked', count(sum('parked')), 'for a decision')}

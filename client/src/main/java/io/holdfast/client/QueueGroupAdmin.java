@@ -85,13 +85,13 @@ public final class QueueGroupAdmin {
                         .build());
     }
 
-    /** Replaces the configuration of a group, which takes effect at once. */
+    /** Replaces the configuration of a group, which takes effect at once. The group keeps its subjects; other ones are refused. */
     public QueueGroup update(String topic, String name, QueueGroupConfig config) {
         return update(UpdateQueueGroupRequest.newBuilder()
                 .setTopic(topic)
                 .setName(name)
                 .setConfig(QueueGroupMessages.toProto(config))
-                .setUpdateMask(QueueGroupMessages.ALL_SETTINGS)
+                .setUpdateMask(QueueGroupMessages.allSettings(config))
                 .build());
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaseTotalMax how long a member can hold a record in total, with all extensions of the lease. After this time another member gets
  *     the record. At least {@code lease}, at most 30 days. null: 12 hours
  * @param priority whether records with a high priority come first. Not with keyed orders
+ * @param subjects the group delivers only records whose subject matches one of these filters, such as {@code orders.*.created}; at most
+ *     100. Empty: all records. They cannot be changed later
  */
 public record QueueGroupConfig(
         @Nullable Position start,
@@ -34,7 +37,42 @@ public record QueueGroupConfig(
         boolean discardDead,
         boolean paused,
         QueuePriority priority,
-        @Nullable Duration leaseTotalMax) {
+        @Nullable Duration leaseTotalMax,
+        List<String> subjects) {
+
+    public QueueGroupConfig {
+        subjects = List.copyOf(subjects);
+    }
+
+    /** For all records of the topic. */
+    public QueueGroupConfig(
+            @Nullable Position start,
+            @Nullable Duration lease,
+            int failuresMax,
+            @Nullable Duration retryDelay,
+            @Nullable Duration retryDelayMax,
+            int inFlightMax,
+            int memberInFlightMax,
+            QueueOrder order,
+            boolean discardDead,
+            boolean paused,
+            QueuePriority priority,
+            @Nullable Duration leaseTotalMax) {
+        this(
+                start,
+                lease,
+                failuresMax,
+                retryDelay,
+                retryDelayMax,
+                inFlightMax,
+                memberInFlightMax,
+                order,
+                discardDead,
+                paused,
+                priority,
+                leaseTotalMax,
+                List.of());
+    }
 
     public static Builder builder() {
         return new Builder();
@@ -55,6 +93,7 @@ public record QueueGroupConfig(
         builder.paused = paused;
         builder.priority = priority;
         builder.leaseTotalMax = leaseTotalMax;
+        builder.subjects = subjects;
         return builder;
     }
 
@@ -72,6 +111,7 @@ public record QueueGroupConfig(
         private boolean paused;
         private QueuePriority priority = QueuePriority.IGNORED;
         private @Nullable Duration leaseTotalMax;
+        private List<String> subjects = List.of();
 
         private Builder() {}
 
@@ -135,6 +175,11 @@ public record QueueGroupConfig(
             return this;
         }
 
+        public Builder subjects(List<String> subjects) {
+            this.subjects = subjects;
+            return this;
+        }
+
         public QueueGroupConfig build() {
             return new QueueGroupConfig(
                     start,
@@ -148,7 +193,8 @@ public record QueueGroupConfig(
                     discardDead,
                     paused,
                     priority,
-                    leaseTotalMax);
+                    leaseTotalMax,
+                    subjects);
         }
     }
 }

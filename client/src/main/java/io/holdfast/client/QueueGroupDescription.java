@@ -24,6 +24,7 @@ public record QueueGroupDescription(QueueGroup group, List<Partition> partitions
      * @param drain time until all records are settled, at these rates; null if the backlog does not shrink
      * @param deadLetterState opaque; for {@link BackupAdmin#restorePosition}
      * @param error why nothing is known about the partition now; null if it is. The other values are 0 then
+     * @param readyIsUpperBound whether {@code ready} includes records that were not compared with {@link QueueGroupConfig#subjects} yet
      */
     public record Partition(
             int partition,
@@ -42,7 +43,49 @@ public record QueueGroupDescription(QueueGroup group, List<Partition> partitions
             @Nullable Duration drain,
             List<Member> members,
             byte[] deadLetterState,
-            @Nullable HoldfastException error) {}
+            @Nullable HoldfastException error,
+            boolean readyIsUpperBound) {
+
+        /** With an exact number of ready records. */
+        public Partition(
+                int partition,
+                long floor,
+                long next,
+                long end,
+                long ready,
+                long leased,
+                long waiting,
+                long parked,
+                long dead,
+                long deadPending,
+                @Nullable Duration oldestAge,
+                double settledPerSecond,
+                double producedPerSecond,
+                @Nullable Duration drain,
+                List<Member> members,
+                byte[] deadLetterState,
+                @Nullable HoldfastException error) {
+            this(
+                    partition,
+                    floor,
+                    next,
+                    end,
+                    ready,
+                    leased,
+                    waiting,
+                    parked,
+                    dead,
+                    deadPending,
+                    oldestAge,
+                    settledPerSecond,
+                    producedPerSecond,
+                    drain,
+                    members,
+                    deadLetterState,
+                    error,
+                    false);
+        }
+    }
 
     /** A member that holds leases of a partition. */
     public record Member(String name, long leases) {}

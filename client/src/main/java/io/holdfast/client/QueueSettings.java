@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param lease how long the consumer can hold a record before it must settle it or extend the lease; null for the lease of the group
  * @param pollTimeout the longest time between two polls. After it, records that were fetched in advance go to other members
  * @param partitions only these partitions; empty for all
- * @param createWith creates the group with this configuration if it does not exist. null: the consumer then fails with GROUP_NOT_FOUND
+ * @param createWith creates the group with this configuration if it does not exist. null: the consumer then fails with GROUP_NOT_FOUND.
+ *     If it has subjects and the group has others, the consumer fails with INVALID_REQUEST
  */
 public record QueueSettings(
         String topic,

@@ -115,7 +115,12 @@ final class DeclaredChanges {
                     () -> client.queueGroups().create(topic, name, config));
         } else {
             QueueGroupConfig changed = config.toBuilder().start(null).build(); // only a new group uses it
-            update(where, before, changed, () -> {}, () -> client.queueGroups().update(topic, name, changed));
+            Runnable check = () -> {
+                if (!Set.copyOf(config.subjects()).equals(Set.copyOf(before.subjects()))) {
+                    throw new ImpossibleChangeException("the subjects of a queue group cannot be changed");
+                }
+            };
+            update(where, before, changed, check, () -> client.queueGroups().update(topic, name, changed));
         }
     }
 

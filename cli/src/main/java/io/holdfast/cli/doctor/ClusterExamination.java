@@ -294,12 +294,16 @@ final class ClusterExamination {
             looked++;
             String name = "queue group " + group.topic() + "/" + group.name();
             long ready = 0;
+            boolean isUpperBound = false;
             long members = 0;
             long dead = 0;
             long parked = 0;
             for (QueueGroupDescription.Partition partition :
                     client.queueGroups().describe(group.topic(), group.name()).partitions()) {
-                ready += partition.ready();
+                if (!partition.readyIsUpperBound() || partition.oldestAge() != null) { // otherwise no record may match
+                    ready += partition.ready();
+                    isUpperBound |= partition.readyIsUpperBound();
+                }
                 members += partition.members().size();
                 dead += partition.dead();
                 parked += partition.parked();
@@ -307,7 +311,9 @@ final class ClusterExamination {
             if (group.config().paused()) {
                 findings.warning(name + " is paused", "holdfast queue resume starts it again");
             } else if (ready > 0 && members == 0) {
-                findings.warning(name + " has " + ready + " records ready, but no members", "start its consumers");
+                findings.warning(
+                        name + " has " + (isUpperBound ? "up to " : "") + ready + " records ready, but no members",
+                        "start its consumers");
             }
             if (parked > 0) {
                 findings.warning(

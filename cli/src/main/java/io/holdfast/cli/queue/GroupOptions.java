@@ -7,6 +7,7 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueOrder;
 import io.holdfast.client.QueuePriority;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -34,6 +35,15 @@ final class GroupOptions {
             description = "Where a new group starts: " + Positions.FORMS + ". Default: earliest.")
     @Nullable
     Position from;
+
+    @Option(
+            names = "--subjects",
+            paramLabel = "FILTER",
+            split = ",",
+            description = "Deliver only records whose subject matches one of these filters, such as 'orders.*.created'."
+                    + " They cannot be changed later. Default: all records.")
+    @Nullable
+    List<String> subjects;
 
     @Option(
             names = "--lease",
@@ -126,6 +136,9 @@ final class GroupOptions {
         QueueGroupConfig.Builder config = before.toBuilder();
         if (from != null) {
             config.start(from);
+        }
+        if (subjects != null) {
+            config.subjects(subjects);
         }
         if (lease != null) {
             config.lease(lease);

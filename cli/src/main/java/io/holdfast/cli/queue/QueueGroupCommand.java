@@ -96,6 +96,7 @@ public abstract class QueueGroupCommand {
                 + " at most, dead after " + config.failuresMax() + " failures"
                 + (config.discardDead() ? ", then discarded" : "") + ", retry after "
                 + TimeSpans.text(config.retryDelay()) + " to " + TimeSpans.text(config.retryDelayMax())
+                + (config.subjects().isEmpty() ? "" : ", only subjects " + String.join(",", config.subjects()))
                 + (config.paused() ? ", PAUSED" : ""));
     }
 
@@ -162,7 +163,7 @@ public abstract class QueueGroupCommand {
                         partition.floor(),
                         partition.next(),
                         partition.end(),
-                        partition.ready(),
+                        partition.readyIsUpperBound() ? "<=" + partition.ready() : partition.ready(),
                         partition.leased(),
                         partition.waiting(),
                         partition.parked(),

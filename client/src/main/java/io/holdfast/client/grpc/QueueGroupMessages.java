@@ -31,10 +31,13 @@ import java.util.function.Predicate;
 
 /** Messages of the service for queue groups. */
 public final class QueueGroupMessages {
-    /** Names each setting. */
-    public static final FieldMask ALL_SETTINGS = mask(field -> true);
-
     private QueueGroupMessages() {}
+
+    /** Names each setting, but subjects only if there are any: older nodes do not know that name. */
+    public static FieldMask allSettings(QueueGroupConfig config) {
+        return mask(field -> field.getNumber() != QueueConfig.SUBJECTS_FIELD_NUMBER
+                || !config.subjects().isEmpty());
+    }
 
     /** Names the fields that have another value. */
     public static FieldMask difference(QueueConfig before, QueueConfig after) {
@@ -75,6 +78,7 @@ public final class QueueGroupMessages {
                 .paused(config.getPaused())
                 .priority(fromProto(config.getPriority()))
                 .leaseTotalMax(CommonMessages.ifSet(config.hasLeaseTotalMax(), config.getLeaseTotalMax()))
+                .subjects(config.getSubjectsList())
                 .build();
     }
 
@@ -104,6 +108,7 @@ public final class QueueGroupMessages {
                 .setOrder(io.holdfast.v1.QueueOrder.valueOf("QUEUE_ORDER_" + config.order()))
                 .setDiscardDead(config.discardDead())
                 .setPaused(config.paused())
+                .addAllSubjects(config.subjects())
                 .setPriority(io.holdfast.v1.QueuePriority.valueOf("QUEUE_PRIORITY_" + config.priority()));
         Position start = config.start();
         if (start != null) {
@@ -156,7 +161,8 @@ public final class QueueGroupMessages {
                         .map(member -> new QueueGroupDescription.Member(member.getMember(), member.getLeases()))
                         .toList(),
                 partition.getDeadLetterState().toByteArray(),
-                CommonMessages.ifFailed(partition.hasError(), partition.getError()));
+                CommonMessages.ifFailed(partition.hasError(), partition.getError()),
+                partition.getReadyIsUpperBound());
     }
 
     public static SeekResult fromProto(String topic, SoughtPartition sought) {

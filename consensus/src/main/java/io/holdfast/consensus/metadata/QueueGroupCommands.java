@@ -50,6 +50,11 @@ final class QueueGroupCommands {
                     + "': a work queue has only one group, because it deletes settled records");
             return image;
         }
+        if (Topics.isWorkQueue(topic.getConfig()) && command.getConfig().getSubjectsCount() > 0) {
+            context.refuse("create the group without subjects: '" + command.getTopic()
+                    + "' is a work queue, which would delete the other records unprocessed");
+            return image;
+        }
         GroupRow group = GroupRow.newBuilder()
                 .setGroupId(groups.nextId())
                 .setTopicId(topic.getTopicId())
@@ -73,6 +78,11 @@ final class QueueGroupCommands {
         context.reply().setGroup(existing);
         if (command.hasExpectedVersion() && command.getExpectedVersion() != existing.getVersion()) {
             context.refuse(MetadataResult.METADATA_RESULT_VERSION_MISMATCH);
+            return image;
+        }
+        if (!QueueGroups.haveSameFilter(existing.getConfig(), command.getConfig())) {
+            context.refuse("create another group for other subjects: " + QueueGroups.describeFilter(existing)
+                    + ", and this cannot be changed");
             return image;
         }
         if (existing.getConfig().equals(command.getConfig())) {

@@ -5,10 +5,13 @@ import com.google.common.collect.ImmutableSortedMap;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.QueueGroupsSection;
+import io.holdfast.v1.QueueConfig;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -91,5 +94,17 @@ public final class QueueGroups implements MetadataSection {
         NavigableMap<String, GroupRow> changed = new TreeMap<>(byName);
         changed.values().removeIf(group -> group.getTopic().equals(topic));
         return new QueueGroups(changed, nextId);
+    }
+
+    /** Whether both configurations list the same subjects, in any order. */
+    public static boolean haveSameFilter(QueueConfig one, QueueConfig other) {
+        return Set.copyOf(one.getSubjectsList()).equals(Set.copyOf(other.getSubjectsList()));
+    }
+
+    /** Says which records a group delivers, for error messages. */
+    public static String describeFilter(GroupRow group) {
+        List<String> subjects = group.getConfig().getSubjectsList();
+        return "group '" + group.getName() + "' of topic '" + group.getTopic() + "' delivers "
+                + (subjects.isEmpty() ? "all records" : "only " + String.join(", ", subjects));
     }
 }

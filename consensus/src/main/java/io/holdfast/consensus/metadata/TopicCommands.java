@@ -79,6 +79,13 @@ final class TopicCommands {
             context.refuse("delete all groups of '" + name + "' except one: a work queue has only one group");
             return image;
         }
+        if (Topics.isWorkQueue(command.getConfig())
+                && image.groups().of(name).stream()
+                        .anyMatch(group -> group.getConfig().getSubjectsCount() > 0)) {
+            context.refuse("delete the group of '" + name
+                    + "' first: it has subjects, and a work queue would delete the other records unprocessed");
+            return image;
+        }
         if (command.getConfig().hasDedupWindow() && TopicSplits.isUnderWay(existing)) {
             context.refuse("set the dedup window when '" + name + "' has received its new partitions");
             return image;

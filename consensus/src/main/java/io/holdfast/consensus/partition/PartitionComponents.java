@@ -49,7 +49,7 @@ public record PartitionComponents(
         return List.<ReplicaComponent>of(
                 subjects,
                 new ReplicaProducers(replica),
-                new ReplicaQueues(replica, queues),
+                new ReplicaQueues(replica, subjects, queues),
                 new ReplicaConsumerGroups(replica, consumerGroups),
                 new ReplicaSchedule(replica, schedules, record -> append(replica, record)),
                 new ReplicaMessageIds(replica),

@@ -47,6 +47,7 @@ final class Candidates {
      *
      * @param rule null to return records by offset
      * @param max most records that the requests ask for
+     * @param matches of a selective group; must be known up to {@code endOfLog}
      */
     static Candidates look(
             QueueState state,
@@ -54,13 +55,17 @@ final class Candidates {
             PriorityOrder.@Nullable Rule rule,
             int max,
             long clockMs,
-            long endOfLog) {
+            long endOfLog,
+            Matches matches) {
         int ahead = rule != null ? LOOK_AHEAD_RECORDS : Math.max(max, EXPIRED_RECORDS);
         return new Candidates(
-                isKeyed ? unsettled(state, clockMs, endOfLog) : ready(state, ahead, clockMs, endOfLog), rule);
+                isKeyed
+                        ? unsettled(state, clockMs, endOfLog, matches)
+                        : ready(state, ahead, clockMs, endOfLog, matches),
+                rule);
     }
 
-    private static List<StatusRange> ready(QueueState state, int max, long clockMs, long endOfLog) {
+    private static List<StatusRange> ready(QueueState state, int max, long clockMs, long endOfLog, Matches matches) {
         TreeMap<Long, StatusRange> again = new TreeMap<>();
         long count = 0;
         for (StatusRange run : state.runs().ready()) {
@@ -76,16 +81,17 @@ final class Candidates {
                     new StatusRange(run.from(), run.to(), run.status().released()));
         }
         List<StatusRange> candidates = new ArrayList<>(again.values());
-        addUntouched(state, max, endOfLog, candidates);
+        addUntouched(state, max, endOfLog, matches, candidates);
         return candidates;
     }
 
-    private static void addUntouched(QueueState state, long max, long endOfLog, List<StatusRange> candidates) {
+    private static void addUntouched(
+            QueueState state, long max, long endOfLog, Matches matches, List<StatusRange> candidates) {
         if (state.runs().size() >= RUNS_MAX) {
             return;
         }
         long left = max;
-        for (StatusRange run : state.untouched(0, endOfLog)) {
+        for (StatusRange run : matches.narrow(state.untouched(0, endOfLog), max)) {
             if (left <= 0) {
                 return;
             }
@@ -95,7 +101,7 @@ final class Candidates {
     }
 
     /** Unsettled ranges up to the look-ahead limit. A range whose retry is due has the phase ready. */
-    static List<StatusRange> unsettled(QueueState state, long clockMs, long endOfLog) {
+    static List<StatusRange> unsettled(QueueState state, long clockMs, long endOfLog, Matches matches) {
         List<StatusRange> candidates = new ArrayList<>();
         long count = 0;
         for (StatusRange run : state.runs().all()) {
@@ -110,7 +116,7 @@ final class Candidates {
                 count += run.length();
             }
         }
-        addUntouched(state, LOOK_AHEAD_RECORDS - count, endOfLog, candidates);
+        addUntouched(state, LOOK_AHEAD_RECORDS - count, endOfLog, matches, candidates);
         return candidates;
     }
 

@@ -19,11 +19,18 @@ final class Dispatcher {
     private final RecordCache.View records;
     private final LeaderClock clock;
     private final Priorities priorities;
+    private final SelectiveGroups selective;
     private final ActiveMembers activeMembers = new ActiveMembers();
     /** Credits of the priority levels in weighted groups, by group id. */
     private final Map<Long, double[]> credits = new ConcurrentHashMap<>();
 
-    Dispatcher(QueuePartition partition, QueuePolicies policies, RecordCache.View records, LeaderClock clock) {
+    Dispatcher(
+            QueuePartition partition,
+            QueuePolicies policies,
+            RecordCache.View records,
+            LeaderClock clock,
+            SelectiveGroups selective) {
+        this.selective = selective;
         this.partition = partition;
         this.policies = policies;
         this.records = records;
@@ -39,6 +46,7 @@ final class Dispatcher {
     void clear() {
         activeMembers.clear();
         credits.clear();
+        selective.clear();
         priorities.forget();
     }
 
@@ -51,8 +59,9 @@ final class Dispatcher {
     }
 
     /** The operation that starts a group in this partition at an offset. */
-    QueueOpen open(long startOffset) {
+    static QueueOpen open(QueuePolicy policy, long startOffset) {
         return QueueOpen.newBuilder()
+                .setSelective(policy.isSelective())
                 .setStartOffset(startOffset)
                 .setFirstDeadNumber(DeadLetters.randomFirstNumber())
                 .build();
@@ -78,9 +87,12 @@ final class Dispatcher {
 
     private @Nullable RecordSelector look(
             long groupId, QueuePolicy policy, PriorityOrder.@Nullable Rule rule, int max, long nowMs, long endOfLog) {
+        Matches matches = selective.matches(groupId, policy);
         return partition.ask(table -> {
             QueueState state = table.state(groupId);
-            return state == null ? null : RecordSelector.look(state, policy, records, rule, max, nowMs, endOfLog);
+            return state == null
+                    ? null
+                    : RecordSelector.look(state, policy, records, rule, max, nowMs, endOfLog, matches);
         });
     }
 
@@ -123,6 +135,10 @@ final class Dispatcher {
         QueuePolicy policy = policy(groupId);
         if (policy == null) {
             return true; // the member must ask again, and then gets the error
+        }
+        MatchSearch search = selective.of(groupId, policy);
+        if (search != null) {
+            search.proceed(0, 0); // it wakes the members if it finds records
         }
         long now = clock.nowMs();
         long endOfLog = partition.stableOffset();

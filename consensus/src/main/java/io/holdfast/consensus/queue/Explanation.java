@@ -19,6 +19,7 @@ final class Explanation {
     /**
      * @param before an earlier record of the same key that blocks this one; null if there is none or the group does not keep the order of
      *     keys
+     * @param undelivered number of records between the group's cursor and this one that the group may want
      * @param waiters number of members that wait for records of this partition
      */
     static ExplainRecordResponse of(
@@ -26,6 +27,7 @@ final class Explanation {
             @Nullable QueuePolicy policy,
             long offset,
             @Nullable Long before,
+            long undelivered,
             long clockMs,
             long startOfLog,
             long endOfLog,
@@ -62,9 +64,10 @@ final class Explanation {
         }
         if (run == null) {
             answer.setPhase(RecordPhase.RECORD_PHASE_READY)
-                    .addExplanation("It has not been delivered yet: " + (offset - state.next())
+                    .addExplanation("It has not been delivered yet: "
+                            + (policy != null && policy.isSelective() ? "at most " : "") + undelivered
                             + " undelivered records come before it.");
-            whyNothingNew(state, policy, offset, answer);
+            whyNothingNew(state, policy, undelivered, answer);
             return whyNotNow(state, policy, before, waiters, answer).build();
         }
         Status status = run.status();
@@ -136,9 +139,19 @@ final class Explanation {
         return answer.build();
     }
 
+    /** For a record that a selective group does not want. */
+    static ExplainRecordResponse ofUnwanted(QueuePolicy policy) {
+        return ExplainRecordResponse.newBuilder()
+                .setPhase(RecordPhase.RECORD_PHASE_SETTLED)
+                .addExplanation(
+                        "Its subject does not match the group's filter: " + String.join(", ", policy.subjects()) + ".")
+                .addExplanation("The group passes over it, and never delivers it.")
+                .build();
+    }
+
     /** Reasons that apply only to records that were never delivered. */
     private static void whyNothingNew(
-            QueueState state, @Nullable QueuePolicy policy, long offset, ExplainRecordResponse.Builder answer) {
+            QueueState state, @Nullable QueuePolicy policy, long undelivered, ExplainRecordResponse.Builder answer) {
         StatusMap runs = state.runs();
         if (runs.size() >= Candidates.RUNS_MAX) {
             answer.addExplanation(
@@ -151,8 +164,7 @@ final class Explanation {
                 + runs.records(RunPhase.RUN_PHASE_LEASED)
                 + runs.records(RunPhase.RUN_PHASE_WAITING)
                 + runs.records(RunPhase.RUN_PHASE_PARKED)
-                + offset
-                - state.next();
+                + undelivered;
         if (policy != null && policy.isKeyed() && unsettled >= Candidates.LOOK_AHEAD_RECORDS) {
             answer.addExplanation("The group keeps the order of keys and looks only at the first "
                     + Candidates.LOOK_AHEAD_RECORDS + " unsettled records: " + unsettled + " come before this one.");

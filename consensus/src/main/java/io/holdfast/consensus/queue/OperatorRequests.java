@@ -19,19 +19,13 @@ public final class OperatorRequests {
     private final QueuePartition partition;
     private final QueueCoordinator coordinator;
     private final QueuePolicies policies;
-    private final Dispatcher dispatcher;
     private final RecordCache.View records;
 
     OperatorRequests(
-            QueuePartition partition,
-            QueueCoordinator coordinator,
-            QueuePolicies policies,
-            Dispatcher dispatcher,
-            RecordCache.View records) {
+            QueuePartition partition, QueueCoordinator coordinator, QueuePolicies policies, RecordCache.View records) {
         this.partition = partition;
         this.coordinator = coordinator;
         this.policies = policies;
-        this.dispatcher = dispatcher;
         this.records = records;
     }
 
@@ -42,9 +36,13 @@ public final class OperatorRequests {
 
     /** Resets the group. Completes with the lowest offset that was unsettled before. */
     public CompletableFuture<Long> seek(long groupId, QueueSeek seek) {
+        QueuePolicy policy = policies.of(groupId);
+        if (policy == null) {
+            return CompletableFuture.failedFuture(Dispatcher.noSuchGroup());
+        }
         long[] before = new long[1];
         CompletableFuture<QueueResult> opened = coordinator.change(table -> QueueCoordinator.operation(groupId)
-                .setOpen(dispatcher.open(seek.getOffset()))
+                .setOpen(Dispatcher.open(policy, seek.getOffset()))
                 .build());
         return opened.thenCompose(ok -> coordinator.change(table -> {
                     QueueState state = table.state(groupId);
@@ -54,16 +52,24 @@ public final class OperatorRequests {
                 .thenApply(ok -> before[0]);
     }
 
+    /** Starts the group in this partition, unless it has started. */
+    CompletableFuture<QueueResult> open(long groupId, QueuePolicy policy) {
+        return coordinator.change(table -> table.state(groupId) != null
+                ? null
+                : QueueCoordinator.operation(groupId)
+                        .setOpen(Dispatcher.open(policy, policy.start().in(partition)))
+                        .build());
+    }
+
     /** Settles unsettled records. Completes with their number. */
     public CompletableFuture<Long> purge(long groupId, QueuePurge purge) {
         QueuePolicy policy = policies.of(groupId);
         if (policy == null) {
             return CompletableFuture.failedFuture(Dispatcher.noSuchGroup());
         }
-        return coordinator
-                .change(table -> QueueCoordinator.operation(groupId)
-                        .setOpen(dispatcher.open(policy.start().in(partition)))
-                        .build())
+        long reached = purge.getPhasesCount() == 0 ? purge.getBeforeOffset() : 0;
+        return open(groupId, policy)
+                .thenCompose(ok -> coordinator.selective().advance(groupId, policy, reached))
                 .thenCompose(ok -> coordinator.change(table ->
                         QueueCoordinator.operation(groupId).setPurge(purge).build()))
                 .thenApply(result -> {

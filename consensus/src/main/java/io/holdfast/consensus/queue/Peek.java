@@ -18,13 +18,18 @@ final class Peek {
     private final PeekTerms terms;
     private final RecordCache.View records;
     private final long clockMs;
+    private final boolean isSelective;
     private final long wallMs = System.currentTimeMillis();
     private final List<Peeked> found = new ArrayList<>();
     private long bytes;
     private int lookedAt;
 
+    /** Where the next request continues if this one reads all its ranges. */
+    private long continueAt = PeekedRecords.NO_MORE;
+
     /** @param clockMs time of the queue clock */
-    Peek(PeekTerms terms, RecordCache.View records, long clockMs) {
+    Peek(PeekTerms terms, RecordCache.View records, long clockMs, boolean isSelective) {
+        this.isSelective = isSelective;
         this.terms = terms;
         this.records = records;
         this.clockMs = clockMs;
@@ -36,7 +41,7 @@ final class Peek {
      * @param state null if the group has not started in this partition
      * @param begin offset at which the group would start
      */
-    List<StatusRange> runs(@Nullable QueueState state, long begin, long endOfLog) {
+    List<StatusRange> runs(@Nullable QueueState state, long begin, long endOfLog, Matches matches) {
         List<StatusRange> runs = new ArrayList<>();
         if (state != null) {
             for (StatusRange run : state.runs().within(terms.fromOffset(), Long.MAX_VALUE)) {
@@ -46,7 +51,12 @@ final class Peek {
             }
         }
         if (isWanted(Status.UNTOUCHED)) {
-            runs.addAll(QueueState.orUnstarted(state, begin).untouched(terms.fromOffset(), endOfLog));
+            QueueState group = QueueState.orUnstarted(state, begin);
+            long end = isSelective
+                    ? Math.min(endOfLog, matches.until(Math.max(terms.fromOffset(), group.next())))
+                    : endOfLog;
+            runs.addAll(matches.narrow(group.untouched(terms.fromOffset(), end)));
+            continueAt = end < endOfLog ? end : PeekedRecords.NO_MORE;
         }
         return runs;
     }
@@ -89,7 +99,7 @@ final class Peek {
                 offset = record == null && !isHeld ? Math.max(offset + 1, records.endOfGap(offset)) : offset + 1;
             }
         }
-        return new PeekedRecords(found, PeekedRecords.NO_MORE);
+        return new PeekedRecords(found, continueAt);
     }
 
     private Peeked peeked(long offset, Status status, RecordCache.@Nullable Found record) {

@@ -36,7 +36,7 @@ final class PurgePlanner {
      * @param state null if the group has not started in this partition
      * @param begin offset at which the group would start
      */
-    void count(@Nullable QueueState state, long begin, long endOfLog) {
+    void count(@Nullable QueueState state, long begin, long endOfLog, Matches matches) {
         plan.setPurgeId(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)).setBeforeOffset(endOfLog);
         QueuePurge all = QueuePurge.newBuilder()
                 .addAllPhases(phases)
@@ -50,7 +50,8 @@ final class PurgePlanner {
             }
         }
         if (phases.isEmpty()) {
-            QueueState.orUnstarted(state, begin).untouched(0, endOfLog).forEach(this::count);
+            matches.narrow(QueueState.orUnstarted(state, begin).untouched(0, endOfLog))
+                    .forEach(this::count);
         }
     }
 

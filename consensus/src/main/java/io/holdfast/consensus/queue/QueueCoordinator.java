@@ -49,6 +49,7 @@ public final class QueueCoordinator {
     private final RecordCache.View records;
     private final Executor executor;
     private final LeaderClock clock;
+    private final SelectiveGroups selective;
     private final Dispatcher dispatcher;
     private final ReadyWaiters waiters;
     private final SettleRates rates = new SettleRates();
@@ -71,10 +72,11 @@ public final class QueueCoordinator {
         executor = resources.executor();
         records = new RecordCache.View(resources.cache(), this::readIfThere);
         clock = new LeaderClock(partition, nanoTime);
-        dispatcher = new Dispatcher(partition, policies, records, clock);
+        selective = new SelectiveGroups(partition, this, resources);
+        dispatcher = new Dispatcher(partition, policies, records, clock, selective);
         waiters = new ReadyWaiters(partition, executor, dispatcher::canAcquire);
-        views = new QueueViews(partition, dispatcher, records, clock, waiters, rates);
-        operators = new OperatorRequests(partition, this, policies, dispatcher, records);
+        views = new QueueViews(partition, dispatcher, selective, records, clock, waiters, rates);
+        operators = new OperatorRequests(partition, this, policies, records);
         deadLetters = new DeadLetterSource(partition, this, records, executor);
         EarlyLeases earlyLeases = new EarlyLeases(partition, dispatcher, records, waiters, this::release);
         requests = new CommandQueue<>(
@@ -110,8 +112,18 @@ public final class QueueCoordinator {
         QueueRequest.Acquire acquire =
                 new QueueRequest.Acquire(groupId, member, terms, early, new CompletableFuture<>());
         dispatcher.seen(groupId, member);
-        requests.offer(acquire);
-        return acquire.result();
+        QueuePolicy policy = policies.of(groupId);
+        MatchSearch search = selective.of(groupId, policy);
+        if (policy == null || search == null) {
+            requests.offer(acquire);
+            return acquire.result();
+        }
+        CompletableFuture<Void> searched =
+                policy.isPrioritized() ? search.proceed() : search.proceed(terms.recordsMax(), 1);
+        return searched.thenCompose(ok -> {
+            requests.offer(acquire);
+            return acquire.result();
+        });
     }
 
     /**
@@ -189,6 +201,10 @@ public final class QueueCoordinator {
     /** Changes groups for operators. */
     public OperatorRequests operators() {
         return operators;
+    }
+
+    public SelectiveGroups selective() {
+        return selective;
     }
 
     public DeadLetterSource deadLetters() {

@@ -12,6 +12,7 @@ import io.holdfast.internal.v1.QueueDiscard;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class QueueEntry {
     private final QueueCommand.Builder command;
     private final List<Proposed> proposed = new ArrayList<>();
     private final Map<Long, @Nullable RecordSelector> choices = new HashMap<>();
-    /** Requests that must be decided after this entry, because it starts their group in this partition or resets it; by group. */
+    /** Requests that must be decided after this entry, because it starts or resets their group, or moves its cursor; by group. */
     private final Map<Long, List<Acquire>> postponed = new HashMap<>();
 
     /** Requests for which there are no records now. */
@@ -74,6 +75,7 @@ final class QueueEntry {
     private void discardExpired() {
         choices.forEach((groupId, choice) -> {
             if (choice != null && !choice.expired().isEmpty()) {
+                reach(groupId, choice, Collections.max(choice.expired()));
                 propose(
                         QueueOperation.newBuilder()
                                 .setGroupId(groupId)
@@ -83,6 +85,18 @@ final class QueueEntry {
                         NOBODY);
             }
         });
+    }
+
+    /** Moves the cursor of a selective group past a record. Returns false if that takes more than this entry. */
+    private boolean reach(long groupId, RecordSelector choice, long offset) {
+        if (!choice.hasReached(offset)) {
+            propose(
+                    QueueCoordinator.operation(groupId)
+                            .setAdvance(choice.advancePast(offset))
+                            .build(),
+                    NOBODY);
+        }
+        return choice.hasReached(offset);
     }
 
     boolean isEmpty() {
@@ -160,12 +174,13 @@ final class QueueEntry {
             later.add(acquire);
             return;
         }
+        RecordSelector choice;
         List<Chosen> chosen;
         try {
             if (!choices.containsKey(acquire.groupId())) {
                 choices.put(acquire.groupId(), look(acquire.groupId(), policy));
             }
-            RecordSelector choice = choices.get(acquire.groupId());
+            choice = choices.get(acquire.groupId());
             if (choice == null) {
                 open(acquire, policy);
                 return;
@@ -176,12 +191,16 @@ final class QueueEntry {
             return;
         }
         if (chosen.isEmpty()) {
-            RecordSelector choice = choices.get(acquire.groupId());
-            if (choice != null && choice.isOccupied(acquire.member())) {
+            if (choice.isOccupied(acquire.member())) {
                 acquire.result().complete(List.of());
             } else {
                 unserved.add(acquire);
             }
+            return;
+        }
+        long last = chosen.stream().mapToLong(Chosen::offset).max().orElseThrow();
+        if (!reach(acquire.groupId(), choice, last)) {
+            postponed.put(acquire.groupId(), new ArrayList<>(List.of(acquire)));
             return;
         }
         long leaseMs = policy.leaseMs(acquire.terms().leaseMs());
@@ -199,7 +218,7 @@ final class QueueEntry {
         propose(
                 QueueOperation.newBuilder()
                         .setGroupId(acquire.groupId())
-                        .setOpen(dispatcher.open(policy.start().in(partition)))
+                        .setOpen(Dispatcher.open(policy, policy.start().in(partition)))
                         .build(),
                 NOBODY);
         postponed.put(acquire.groupId(), new ArrayList<>(List.of(acquire)));

@@ -7,6 +7,7 @@ import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.storage.log.LogSlice;
+import java.util.List;
 import java.util.function.Function;
 
 /** What {@link QueueCoordinator} needs from its partition. Any thread; every failure is a {@link Refusal}. */
@@ -22,6 +23,21 @@ public interface QueuePartition extends Leadership {
 
     /** Reads committed records. */
     LogSlice read(long offset, long untilOffset, int bytesMax);
+
+    /** Finds the records that a selective group wants. */
+    interface Finder {
+        /**
+         * Does a limited amount of work, and may read from disk. The result begins at {@code from}, covers at least one offset, and ends at
+         * {@code until} at the latest.
+         *
+         * @param until above {@code from}, and at most the stable offset
+         * @param max most matches to return
+         */
+        Matches find(long from, long until, int max);
+    }
+
+    /** Finds the records whose subject matches one of these valid filters. The name of the topic is the subject of records without one. */
+    Finder finder(String topic, List<String> subjects);
 
     /** Index of the last Raft entry that this replica has applied. */
     long appliedIndex();

@@ -8,12 +8,15 @@ import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * How a group wants its records delivered: the values of {@link QueueConfig}, with defaults for missing ones. Immutable.
  *
  * @param leaseTotalMaxMs longest duration of a lease, including all extensions
+ * @param topic name of the group's topic
+ * @param subjects filters of the records that the group wants; empty for all
  * @param held keys of which the group gets no records from this partition yet
  */
 public record QueuePolicy(
@@ -29,11 +32,13 @@ public record QueuePolicy(
         QueuePriority priority,
         boolean discardDead,
         boolean paused,
+        String topic,
+        List<String> subjects,
         HeldKeys held) {
     /** Also applies to groups that were created before this setting existed. */
     public static final long LEASE_TOTAL_MAX_MS_DEFAULT = 12 * 3_600_000L;
 
-    public static QueuePolicy of(QueueConfig config, GroupStart start) {
+    public static QueuePolicy of(String topic, QueueConfig config, GroupStart start) {
         return new QueuePolicy(
                 start,
                 Durations.toMillis(config.getLease()),
@@ -47,6 +52,8 @@ public record QueuePolicy(
                 config.getPriority(),
                 config.getDiscardDead(),
                 config.getPaused(),
+                topic,
+                config.getSubjectsList(),
                 HeldKeys.NONE);
     }
 
@@ -70,6 +77,8 @@ public record QueuePolicy(
                 priority,
                 discardDead,
                 paused,
+                topic,
+                subjects,
                 isKeyed() || keys.isEmpty() ? keys : HeldKeys.ALL);
     }
 
@@ -122,6 +131,11 @@ public record QueuePolicy(
     boolean holdsSuspect(QueueState state, String member) {
         StatusRange alone = state.runs().alone().get(member);
         return alone != null && isSuspect(alone.status());
+    }
+
+    /** Whether the group wants only some records. This never changes. */
+    boolean isSelective() {
+        return !subjects.isEmpty();
     }
 
     boolean isPrioritized() {

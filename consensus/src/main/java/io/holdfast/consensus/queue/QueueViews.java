@@ -22,6 +22,7 @@ public final class QueueViews {
 
     private final QueuePartition partition;
     private final Dispatcher dispatcher;
+    private final SelectiveGroups selective;
     private final RecordCache.View records;
     private final LeaderClock clock;
     private final ReadyWaiters waiters;
@@ -30,12 +31,14 @@ public final class QueueViews {
     QueueViews(
             QueuePartition partition,
             Dispatcher dispatcher,
+            SelectiveGroups selective,
             RecordCache.View records,
             LeaderClock clock,
             ReadyWaiters waiters,
             SettleRates rates) {
         this.partition = partition;
         this.dispatcher = dispatcher;
+        this.selective = selective;
         this.records = records;
         this.clock = clock;
         this.waiters = waiters;
@@ -45,28 +48,70 @@ public final class QueueViews {
     /** Describes the state of a group. */
     public io.holdfast.v1.QueuePartition describe(long groupId) {
         io.holdfast.v1.QueuePartition.Builder view = counts(groupId).toBuilder();
-        RecordCache.Found oldest = view.getFloor() < view.getEnd() ? records.at(view.getFloor()) : null;
+        MatchSearch search = search(groupId);
+        boolean isWanted = search == null
+                || view.getFloor() < view.getNext()
+                || search.matches().count(view.getFloor()) > 0;
+        RecordCache.Found oldest = isWanted && view.getFloor() < view.getEnd() ? records.at(view.getFloor()) : null;
         if (oldest != null) {
             view.setOldestAge(duration(System.currentTimeMillis() - oldest.appendMs()));
         }
-        addRates(groupId, view);
+        addRates(groupId, view, search == null ? 1 : search.result().share());
         return view.build();
+    }
+
+    private @Nullable MatchSearch search(long groupId) {
+        return selective.of(groupId, dispatcher.policy(groupId));
+    }
+
+    private Matches matches(long groupId) {
+        return selective.matches(groupId, dispatcher.policy(groupId));
     }
 
     /** Like {@link #describe}, but without the values that must be read from disk. */
     public io.holdfast.v1.QueuePartition counts(long groupId) {
         long now = clock.nowMs();
         long floor = floor(groupId);
-        long recordsEnd = partition.recordsEnd(partition.stableOffset());
-        return partition.ask(table -> describe(table.state(groupId), now, floor, recordsEnd)
-                .setEnd(partition.stableOffset())
-                .build());
+        long recordsEnd = partition.recordsEnd(partition.stableOffset()); // aborted records after it are no work
+        MatchSearch search = search(groupId);
+        MatchSearch.Result searched = search == null ? null : search.result();
+        return partition.ask(table -> {
+            QueueState state = QueueState.orUnstarted(table.state(groupId), floor);
+            io.holdfast.v1.QueuePartition.Builder view = describe(table.state(groupId), now, floor);
+            if (searched == null) {
+                view.setReady(view.getReady() + length(state.untouched(0, recordsEnd)));
+            } else {
+                addMatches(view, state, searched, recordsEnd);
+            }
+            return view.setEnd(partition.stableOffset()).build();
+        });
     }
 
-    private void addRates(long groupId, io.holdfast.v1.QueuePartition.Builder view) {
+    /** Shows a selective group as if its cursor had passed the records that it is known not to want. */
+    private static void addMatches(
+            io.holdfast.v1.QueuePartition.Builder view,
+            QueueState state,
+            MatchSearch.Result searched,
+            long recordsEnd) {
+        Matches matches = searched.matches();
+        long known = Math.min(recordsEnd, matches.until(state.next()));
+        long end = searched.end(state.next(), recordsEnd);
+        long next = matches.first(state.next());
+        view.setReady(view.getReady() + length(matches.narrow(state.untouched(0, end))))
+                .setReadyIsUpperBound(known < end)
+                .setFloor(state.floor() == state.next() ? next : state.floor())
+                .setNext(next);
+    }
+
+    private static long length(List<StatusRange> ranges) {
+        return ranges.stream().mapToLong(StatusRange::length).sum();
+    }
+
+    /** @param share of the records that the group wants */
+    private void addRates(long groupId, io.holdfast.v1.QueuePartition.Builder view, double share) {
         long minuteAgo = partition.offsetAt(System.currentTimeMillis() - RATE_SECONDS * 1000);
         double settled = rates.perSecond(groupId);
-        double produced = Math.max(0, view.getEnd() - minuteAgo) / (double) RATE_SECONDS;
+        double produced = share * Math.max(0, view.getEnd() - minuteAgo) / RATE_SECONDS;
         view.setSettledPerSecond(settled).setProducedPerSecond(produced);
         long left = view.getReady() + view.getLeased() + view.getWaiting();
         if (left == 0) {
@@ -78,17 +123,29 @@ public final class QueueViews {
 
     /** Reads unsettled records of a group. */
     public PeekedRecords peek(long groupId, PeekTerms terms) {
-        Peek peek = new Peek(terms, records, clock.nowMs());
+        MatchSearch search = search(groupId);
+        Peek peek = new Peek(terms, records, clock.nowMs(), search != null);
         long begin = floor(groupId);
-        return peek.read(partition.ask(table -> peek.runs(table.state(groupId), begin, partition.stableOffset())));
+        if (search == null) {
+            return peek.read(partition.ask(
+                    table -> peek.runs(table.state(groupId), begin, partition.stableOffset(), Matches.UNKNOWN)));
+        }
+        long from = Math.max(terms.fromOffset(), progress(groupId, QueueState::next));
+        long end = search.result().end(from, partition.stableOffset());
+        Matches matches = search.from(from, end, terms.recordsMax());
+        return peek.read(partition.ask(table -> peek.runs(table.state(groupId), begin, end, matches)));
     }
 
     /** What a purge would settle. The caller adds the partition number. */
     public PartitionPurge planPurge(long groupId, List<RunPhase> phases) {
         PurgePlanner planner = new PurgePlanner(phases, partition.appliedIndex());
         long begin = floor(groupId);
+        MatchSearch search = search(groupId);
+        MatchSearch.Result searched = search == null ? MatchSearch.Result.NONE : search.result();
         partition.ask(table -> {
-            planner.count(table.state(groupId), begin, partition.stableOffset());
+            long next = QueueState.orUnstarted(table.state(groupId), begin).next();
+            long end = searched.end(next, partition.stableOffset());
+            planner.count(table.state(groupId), begin, end, searched.matches());
             return null;
         });
         return planner.read(records);
@@ -111,8 +168,9 @@ public final class QueueViews {
         }
         UnsettledKeys unsettled = new UnsettledKeys(policy, endOffset);
         long begin = floor(groupId);
+        Matches matches = matches(groupId);
         partition.ask(table -> {
-            unsettled.look(table.state(groupId), begin);
+            unsettled.look(table.state(groupId), begin, matches);
             return null;
         });
         return unsettled.read(records, firstHash).and(policy.held());
@@ -164,6 +222,14 @@ public final class QueueViews {
         }
         long now = clock.nowMs();
         QueuePolicy policy = dispatcher.policy(groupId);
+        MatchSearch search = selective.of(groupId, policy);
+        if (policy != null
+                && search != null
+                && found != null
+                && search.from(offset, offset + 1, 1).first(offset) > offset) {
+            return Explanation.ofUnwanted(policy);
+        }
+        Matches matches = matches(groupId);
         QueuePolicy ofRecord = policy != null
                         && found != null
                         && policy.held().contains(found.record().key())
@@ -175,6 +241,8 @@ public final class QueueViews {
                 ofRecord,
                 offset,
                 before,
+                length(matches.narrow(
+                        QueueState.orUnstarted(table.state(groupId), offset).untouched(0, offset))),
                 now,
                 partition.startOffset(),
                 partition.highWatermark(),
@@ -182,26 +250,24 @@ public final class QueueViews {
     }
 
     /**
+     * Counts the records before the group's cursor.
+     *
      * @param begin offset at which a group that has not started would start
-     * @param recordsEnd offset after the last committed record. Aborted ones after it are no work
      */
     private static io.holdfast.v1.QueuePartition.Builder describe(
-            @Nullable QueueState state, long clockMs, long begin, long recordsEnd) {
+            @Nullable QueueState state, long clockMs, long begin) {
         io.holdfast.v1.QueuePartition.Builder view = io.holdfast.v1.QueuePartition.newBuilder();
         if (state == null) {
-            return view.setFloor(begin).setNext(begin).setReady(Math.max(0, recordsEnd - begin));
+            return view.setFloor(begin).setNext(begin);
         }
         StatusMap runs = state.runs();
         long due = 0;
         for (StatusRange run : runs.waited(clockMs, Integer.MAX_VALUE)) {
             due += run.length();
         }
-        long untouched = state.untouched(0, recordsEnd).stream()
-                .mapToLong(StatusRange::length)
-                .sum();
         view.setFloor(state.floor())
                 .setNext(state.next())
-                .setReady(runs.records(RunPhase.RUN_PHASE_READY) + due + untouched)
+                .setReady(runs.records(RunPhase.RUN_PHASE_READY) + due)
                 .setLeased(runs.records(RunPhase.RUN_PHASE_LEASED))
                 .setWaiting(runs.records(RunPhase.RUN_PHASE_WAITING) - due)
                 .setParked(runs.records(RunPhase.RUN_PHASE_PARKED))
@@ -234,9 +300,14 @@ public final class QueueViews {
     }
 
     private List<StatusRange> unsettledBefore(long groupId, QueuePolicy policy, long offset) {
+        Matches matches = matches(groupId);
         List<StatusRange> runs = partition.ask(table -> {
             QueueState state = table.state(groupId);
-            return state == null ? List.of() : Candidates.unsettled(state, clock.nowMs(), offset);
+            if (state == null) {
+                return List.of();
+            }
+            long end = policy.isSelective() ? Math.min(offset, matches.until(state.next())) : offset;
+            return Candidates.unsettled(state, clock.nowMs(), end, matches);
         });
         return runs.stream()
                 .filter(run -> run.from() < offset && !policy.letsPass(run.status()))

@@ -5,6 +5,7 @@ import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;
+import io.holdfast.internal.v1.QueueAdvance;
 import io.holdfast.internal.v1.RunPhase;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +56,15 @@ final class RecordSelector {
     /** Offsets that were passed over because their time to live has expired or the log no longer has them. */
     private final List<Long> expired = new ArrayList<>();
 
-    private RecordSelector(QueueState state, QueuePolicy policy, RecordCache.View records, Candidates candidates) {
+    private final Matches matches;
+
+    /** The cursor of a selective group after the operations that {@link #advancePast} has returned. */
+    private long cursor;
+
+    private RecordSelector(
+            QueueState state, QueuePolicy policy, RecordCache.View records, Candidates candidates, Matches matches) {
+        this.matches = matches;
+        cursor = state.next();
         this.policy = policy;
         this.records = records;
         this.candidates = candidates;
@@ -82,14 +91,16 @@ final class RecordSelector {
             PriorityOrder.@Nullable Rule rule,
             int max,
             long clockMs,
-            long endOfLog) {
-        Candidates candidates = Candidates.look(state, policy.isKeyed(), rule, max, clockMs, endOfLog);
-        return new RecordSelector(state, policy, records, candidates);
+            long endOfLog,
+            Matches matches) {
+        long end = policy.isSelective() ? Math.min(endOfLog, matches.until(state.next())) : endOfLog;
+        Candidates candidates = Candidates.look(state, policy.isKeyed(), rule, max, clockMs, end, matches);
+        return new RecordSelector(state, policy, records, candidates, matches);
     }
 
     /**
-     * How many of the records that are currently being appended can be leased to a member at once. Zero unless the group accepts records in
-     * any order and has no other record ready. Call it under the lock that guards the state.
+     * How many of the records that are currently being appended can be leased to a member at once. Zero unless the group accepts all records, in
+     * any order, and has no other record ready. Call it under the lock that guards the state.
      *
      * @param promised number of records that the same entry already leases to the group's members, possibly including this one. They count
      *     against both limits
@@ -97,6 +108,7 @@ final class RecordSelector {
     static long allowedEarly(
             QueueState state, QueuePolicy policy, String member, long promised, long clockMs, long endOfLog) {
         if (policy.isKeyed()
+                || policy.isSelective()
                 || policy.holdsSuspect(state, member)
                 || policy.isExclusive()
                 || policy.isPrioritized()
@@ -161,6 +173,18 @@ final class RecordSelector {
             leasedBy.merge(member, (long) chosen.size(), Long::sum);
         }
         return chosen;
+    }
+
+    /** Whether an operation on this record needs no {@link #advancePast} before it. */
+    boolean hasReached(long offset) {
+        return !policy.isSelective() || offset < cursor;
+    }
+
+    /** The operation that moves the cursor past a candidate. It stops earlier if very many matches are before the candidate. */
+    QueueAdvance advancePast(long offset) {
+        QueueAdvance advance = matches.advance(cursor, offset + 1);
+        cursor = Matches.end(advance);
+        return advance;
     }
 
     /** Whether a member holds a record that may crash it, so that it gets no others. */

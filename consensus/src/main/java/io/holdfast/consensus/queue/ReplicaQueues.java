@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.Replica;
@@ -7,9 +8,12 @@ import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.subject.ReplicaSubjects;
+import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.subject.SubjectFilter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,9 +26,11 @@ import java.util.function.Function;
 public final class ReplicaQueues extends ReplicaLeadership implements ReplicaComponent, QueuePartition {
     private final QueueCoordinator coordinator;
     private final Executor executor;
+    private final ReplicaSubjects subjects;
 
-    public ReplicaQueues(Replica replica, QueueResources resources) {
+    public ReplicaQueues(Replica replica, ReplicaSubjects subjects, QueueResources resources) {
         super(replica);
+        this.subjects = subjects;
         coordinator = new QueueCoordinator(this, resources);
         executor = resources.executor();
     }
@@ -117,6 +123,17 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     public LogSlice read(long offset, long untilOffset, int bytesMax) {
         long until = Math.min(untilOffset, stableOffset());
         return offset >= until ? LogSlice.empty(offset) : replica().log().read(offset, until, bytesMax);
+    }
+
+    @Override
+    public Finder finder(String topic, List<String> filters) {
+        SubjectSelection selection = new SubjectSelection(
+                topic, filters.stream().map(SubjectFilter::parse).toList());
+        return (from, until, max) -> {
+            long start = Math.min(until, Math.max(from, startOffset()));
+            ReplicaSubjects.Matches found = subjects.find(selection, start, until, max);
+            return new Matches(from, found.completeUntil(), Longs.toArray(found.offsets()));
+        };
     }
 
     @Override

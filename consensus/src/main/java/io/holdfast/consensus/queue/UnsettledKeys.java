@@ -34,7 +34,7 @@ final class UnsettledKeys {
      * @param state null if the group has not started in this partition
      * @param begin offset at which the group would start
      */
-    void look(@Nullable QueueState state, long begin) {
+    void look(@Nullable QueueState state, long begin, Matches matches) {
         if (state != null) {
             for (StatusRange run : state.runs().within(state.floor(), endOffset)) {
                 if (holdsKey(run.status().phase())) {
@@ -42,7 +42,7 @@ final class UnsettledKeys {
                 }
             }
         }
-        runs.addAll(QueueState.orUnstarted(state, begin).untouched(0, endOffset));
+        runs.addAll(matches.narrow(QueueState.orUnstarted(state, begin).untouched(0, endOffset)));
     }
 
     private boolean holdsKey(RunPhase phase) {

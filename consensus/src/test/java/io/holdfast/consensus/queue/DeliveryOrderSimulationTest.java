@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Lets members take, fail, lose, park and redrive records at random, and compares each delivery with the one that the
- * group's order allows: of one key one record at a time, and the next only when it is settled.
+ * group's order allows: of one key one record at a time, and the next only when it is settled. With odd seeds the group has a filter.
  *
  * <p>{@code -Dholdfast.seeds=10000} runs more of them, {@code -Dholdfast.seed=N} one.
  */
@@ -68,6 +68,8 @@ class DeliveryOrderSimulationTest {
         private final Random random;
         private final List<LeasedRecord> held = new ArrayList<>();
         private final List<DeadRecord> dead = new ArrayList<>();
+        private final Set<Long> delivered = new HashSet<>();
+        private final Set<Long> unwanted = new HashSet<>();
         /** Leased records whose member has had others beside them. */
         private final Set<Long> beside = new HashSet<>();
 
@@ -80,6 +82,11 @@ class DeliveryOrderSimulationTest {
             queues.failuresMax = 1 + random.nextInt(3);
             queues.partition.headers = offset -> List.of(new RecordHeader(
                     HeaderNames.PRIORITY, Integer.toString(priority(offset)).getBytes(US_ASCII)));
+            if (seed % 2 == 1) {
+                queues.subjects = List.of("wanted");
+                queues.partition.matches = offset -> !unwanted.contains(offset);
+                queues.partition.searchStep = 1 + random.nextInt(20);
+            }
             queues.acquire("m0", 1).join();
         }
 
@@ -90,6 +97,15 @@ class DeliveryOrderSimulationTest {
         void go() {
             for (int step = 0; step < STEPS; step++) {
                 String what = step();
+                if (!queues.subjects.isEmpty()) {
+                    disturbFilter();
+                    assertThat(offsets(RunPhase.RUN_PHASE_DONE))
+                            .as(name + "step " + step + ", " + what + ": settled records")
+                            .containsAll(unwanted.stream()
+                                    .filter(offset -> offset < state().next())
+                                    .toList())
+                            .allMatch(offset -> unwanted.contains(offset) || delivered.contains(offset));
+                }
                 Set<String> leased = new HashSet<>();
                 for (long offset = 0; queues.isKeyed() && offset < queues.partition.keys.size(); offset++) {
                     String key = queues.partition.keys.get((int) offset);
@@ -99,6 +115,23 @@ class DeliveryOrderSimulationTest {
                                 .isTrue();
                     }
                 }
+            }
+        }
+
+        private void disturbFilter() {
+            switch (random.nextInt(12)) {
+                case 0, 1 -> {
+                    for (int i = random.nextInt(4); i >= 0; i--) {
+                        unwanted.add((long) queues.partition.keys.size());
+                        queues.partition.append("k" + random.nextInt(3));
+                    }
+                }
+                case 2 -> queues.passOver();
+                case 3 -> {
+                    queues.partition.restart();
+                    queues.coordinator.follows(queues.partition.notLeader());
+                }
+                default -> {}
             }
         }
 
@@ -116,9 +149,14 @@ class DeliveryOrderSimulationTest {
                     int max = 1 + random.nextInt(3);
                     String member = "m" + random.nextInt(queues.order == QueueOrder.QUEUE_ORDER_EXCLUSIVE ? 1 : 2);
                     List<Long> allowed = allowed(member, max);
+                    queues.coordinator
+                            .selective()
+                            .whenSearched(TestQueues.GROUP)
+                            .join();
                     List<LeasedRecord> leased = queues.acquire(member, max).join();
                     assertThat(leased).as(name).extracting(LeasedRecord::offset).isEqualTo(allowed);
                     held.addAll(leased);
+                    delivered.addAll(allowed);
                     beside.removeAll(allowed);
                     List<Long> all = leasedBy(member);
                     if (all.size() > 1 && !leased.isEmpty()) {
@@ -246,7 +284,7 @@ class DeliveryOrderSimulationTest {
             for (long offset = 0; offset < queues.partition.keys.size(); offset++) {
                 String key = queues.isKeyed() ? queues.partition.keys.get((int) offset) : "";
                 StatusRange run = state().runs().at(offset);
-                RunPhase phase = state().phase(offset);
+                RunPhase phase = unwanted.contains(offset) ? RunPhase.RUN_PHASE_DONE : state().phase(offset);
                 boolean waits = phase == RunPhase.RUN_PHASE_WAITING
                         && run != null
                         && run.status().dueMs() > clockMs;

@@ -38,6 +38,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** A partition whose log is a list of keys, one record each, and whose Raft is a queue that a test empties. */
@@ -63,6 +65,12 @@ final class FakePartition implements QueuePartition {
 
     /** What records have besides their keys, by offset. */
     LongFunction<List<RecordHeader>> headers = offset -> List.of();
+
+    /** The offsets that a filter finds. */
+    LongPredicate matches = offset -> true;
+
+    /** Most offsets that one step of a search examines. */
+    int searchStep = 100_000;
 
     long term = 1;
     private long appliedIndex;
@@ -239,6 +247,18 @@ final class FakePartition implements QueuePartition {
         RecordBatch.stamp(batch, offset, term);
         return new LogSlice(
                 List.of(new BatchEntry(offset, 1, 0, 0, batch.remaining(), 0, 0, term, 0, 0)), batch, offset + 1);
+    }
+
+    @Override
+    public Finder finder(String topic, List<String> subjects) {
+        return (from, until, max) -> {
+            long end = Math.min(until, from + searchStep);
+            long[] found = LongStream.range(from, end)
+                    .filter(offset -> matches.test(offset) && keys.get((int) offset) != null)
+                    .limit(max)
+                    .toArray();
+            return new Matches(from, found.length == max ? found[max - 1] + 1 : end, found);
+        };
     }
 
     @Override

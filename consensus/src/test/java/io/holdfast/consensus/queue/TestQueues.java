@@ -33,6 +33,9 @@ final class TestQueues implements QueuePolicies {
     HeldKeys held = HeldKeys.NONE;
     boolean deleted;
 
+    /** With any, the group gets the records that {@link FakePartition#matches}. Set them before the first request. */
+    List<String> subjects = List.of();
+
     final QueueCoordinator coordinator = new QueueCoordinator(
             partition, new QueueResources(this, new RecordCache(1 << 20), Runnable::run, timer), () -> 0);
 
@@ -54,6 +57,8 @@ final class TestQueues implements QueuePolicies {
                 priority,
                 false,
                 false,
+                "t",
+                subjects,
                 HeldKeys.NONE);
     }
 
@@ -65,6 +70,14 @@ final class TestQueues implements QueuePolicies {
     @Override
     public boolean isDeleted(long groupId) {
         return deleted;
+    }
+
+    /** What the node does once per second. */
+    void passOver() {
+        coordinator
+                .selective()
+                .passOver(List.of(GROUP), () -> CompletableFuture.completedFuture(null))
+                .join();
     }
 
     boolean isKeyed() {

@@ -6,6 +6,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
@@ -70,6 +71,7 @@ public final class GroupConfigs {
         if (config.getOrder() == QueueOrder.QUEUE_ORDER_UNSPECIFIED) {
             full.setOrder(QueueOrder.QUEUE_ORDER_UNORDERED);
         }
+        SubjectNames.filters(config.getSubjectsList());
         full.setPriority(priority(full.getPriority(), full.getOrder()));
         return full.build();
     }

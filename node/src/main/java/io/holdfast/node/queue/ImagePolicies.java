@@ -26,6 +26,7 @@ public final class ImagePolicies implements QueuePolicies {
         return group == null
                 ? null
                 : QueuePolicy.of(
+                        group.getTopic(),
                         group.getConfig(),
                         new GroupStart(group.getConfig().getStart(), group.getCreatedMs(), group.getEndsList()));
     }

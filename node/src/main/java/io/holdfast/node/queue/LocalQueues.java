@@ -234,7 +234,7 @@ final class LocalQueues {
 
     CompletableFuture<PeekPartitionResponse> peek(PeekPartitionRequest request) {
         PartitionReplica replica = leader(group(request.getGroupId()), request.getPartition());
-        return replica.barrier()
+        return searched(replica, request.getGroupId())
                 .thenApplyAsync(
                         ok -> PeekedPages.toApi(
                                 request.getPartition(),
@@ -280,7 +280,13 @@ final class LocalQueues {
 
     private <T> CompletableFuture<T> fresh(long groupId, int partition, Function<ReplicaQueues, T> question) {
         PartitionReplica replica = leader(group(groupId), partition);
-        return replica.barrier().thenApply(ok -> question.apply(replica.queues()));
+        return searched(replica, groupId).thenApply(ok -> question.apply(replica.queues()));
+    }
+
+    /** Completes when the replica is up to date, and has looked for the records of a group with a filter. */
+    private static CompletableFuture<Void> searched(PartitionReplica replica, long groupId) {
+        return replica.barrier()
+                .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId));
     }
 
     /** Runs an action at the replica that leads the partition. */

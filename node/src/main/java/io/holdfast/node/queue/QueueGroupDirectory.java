@@ -1,6 +1,7 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.CreateGroupCommand;
 import io.holdfast.internal.v1.DeleteGroupCommand;
 import io.holdfast.internal.v1.GroupRow;
@@ -13,6 +14,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.UpdateMask;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PollRequest;
@@ -65,12 +67,23 @@ final class QueueGroupDirectory {
         state.topic(poll.getTopic());
         GroupRow group = state.image().groups().get(poll.getTopic(), poll.getGroup());
         if (group != null) {
-            return CompletableFuture.completedFuture(group);
+            return CompletableFuture.completedFuture(asExpected(group, poll));
         }
         return poll.hasCreateWith()
                 ? submitCreate(context, poll.getTopic(), poll.getGroup(), poll.getCreateWith())
-                        .thenApply(MetadataReply::getGroup)
+                        .thenApply(reply -> asExpected(reply.getGroup(), poll))
                 : CompletableFuture.failedFuture(notFound(poll.getTopic(), poll.getGroup()));
+    }
+
+    /** A member that names subjects must not get other records. One that names none takes the group as it is. */
+    private static GroupRow asExpected(GroupRow group, PollRequest poll) {
+        QueueConfig expected = poll.getCreateWith();
+        if (expected.getSubjectsCount() > 0 && !QueueGroups.haveSameFilter(expected, group.getConfig())) {
+            SubjectNames.filters(expected.getSubjectsList());
+            throw Refusal.invalid("use another group for the subjects " + String.join(", ", expected.getSubjectsList())
+                    + ": " + QueueGroups.describeFilter(group));
+        }
+        return group;
     }
 
     CompletableFuture<GroupRow> create(RequestContext context, String topic, String name, QueueConfig config) {

@@ -1,27 +1,41 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.QueueCoordinator;
+import io.holdfast.consensus.queue.ReplicaQueues;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.RepeatedTask;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the regular tasks of queue groups in this node's partitions: ends leases, makes retries due, and moves dead records. Once per second
  * it also looks for members that wait although there are records for them. This should never happen; it counts and notifies such members.
+ * Equally often, it moves groups with a filter past the records that they do not want.
  */
 final class QueueTicker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueTicker.class);
     private static final long TICK_MS = 50;
     private static final long GATE_ROUND_MS = 200;
     private static final long WATCH_MS = 1000;
+
+    /** Cursors in hibernated partitions are checked only in one of this many rounds. */
+    private static final int ROUNDS_PER_HIBERNATED_CHECK = 30;
 
     private final ClusterState state;
     private final DeadLetterMover mover;
     private final QueueMetrics metrics;
     private final List<RepeatedTask> rounds;
+    private int round;
 
     QueueTicker(
             ClusterState state,
@@ -36,7 +50,8 @@ final class QueueTicker implements AutoCloseable {
         rounds = List.of(
                 new RepeatedTask(this::tick, this::hasWork, TICK_MS, executor, timer),
                 new RepeatedTask(gateRound, GATE_ROUND_MS, executor, timer),
-                new RepeatedTask(this::watch, WATCH_MS, executor, timer));
+                new RepeatedTask(this::watch, WATCH_MS, executor, timer),
+                new RepeatedTask(this::passOver, WATCH_MS, executor, timer));
     }
 
     private boolean hasWork() {
@@ -69,6 +84,28 @@ final class QueueTicker implements AutoCloseable {
                 metrics.stalls.inc(coordinator.wakeStalled());
             }
         }
+    }
+
+    private void passOver() {
+        boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;
+        MetadataImage image = state.image();
+        state.replicas().forEach((partition, replica) -> {
+            TopicRow topic = replica.isOpen() || includesHibernated ? image.topic(partition.topicId()) : null;
+            if (topic != null && state.leads(replica)) {
+                Set<Long> groupIds = image.groups().of(topic.getName()).stream()
+                        .filter(group -> group.getConfig().getSubjectsCount() > 0)
+                        .map(GroupRow::getGroupId)
+                        .collect(Collectors.toSet());
+                ReplicaQueues queues = replica.queues();
+                queues.coordinator()
+                        .selective()
+                        .passOver(groupIds, queues::whenActive)
+                        .exceptionally(failure -> {
+                            LOG.debug("could not move the queue groups of {} yet: {}", partition, failure.getMessage());
+                            return null;
+                        });
+            }
+        });
     }
 
     @Override

@@ -45,6 +45,13 @@ final class Progress {
         }
     }
 
+    /** Raises {@code next}, and settles the records in between. */
+    void passOver(long to) {
+        long from = next;
+        reach(to);
+        runs.set(from, to, Status.DONE);
+    }
+
     /** Adds a gap. Ignores offsets below {@code next}. */
     void addGap(long from, long to) {
         gaps.add(Range.closedOpen(from, to));

@@ -6,6 +6,7 @@ import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.LeasedRange;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;
+import io.holdfast.internal.v1.QueueAdvance;
 import io.holdfast.internal.v1.QueueDecide;
 import io.holdfast.internal.v1.QueueDiscard;
 import io.holdfast.internal.v1.QueueExpire;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Progress} keeps this status. A lease is live from the acquire that created it until the settlement or expiry that ends it, in the
  * order of the Raft log. There is therefore at most one live lease per record, and a settlement is accepted if and only if its lease is
  * live.
+ *
+ * <p>A selective group wants only some records. Its leader says which, so replicas need not know the reason.
  */
 public final class QueueState {
     public static final String LEASE_RAN_OUT = "the lease ran out";
@@ -34,6 +37,7 @@ public final class QueueState {
     public static final int GAPS_MAX = 1000;
 
     private final long groupId;
+    private final boolean isSelective;
     private final Progress progress;
     private final LeaseHistory leases = new LeaseHistory();
     private final DeadLetters dead;
@@ -42,7 +46,12 @@ public final class QueueState {
     private final Purges purges = new Purges();
 
     QueueState(long groupId, long startOffset, long firstDeadNumber) {
+        this(groupId, startOffset, firstDeadNumber, false);
+    }
+
+    QueueState(long groupId, long startOffset, long firstDeadNumber, boolean isSelective) {
         this.groupId = groupId;
+        this.isSelective = isSelective;
         progress = new Progress(startOffset);
         dead = new DeadLetters(firstDeadNumber);
         failures = new Failures(progress, dead);
@@ -56,14 +65,37 @@ public final class QueueState {
 
     // ---- commands
 
+    /** Moves the cursor: the records that it passes become ready or settled. */
+    void advance(QueueAdvance advance, long endOfLog) {
+        long to = advance.getFrom();
+        if (to > progress.next()) { // a seek came first
+            return;
+        }
+        for (int i = 0; i < advance.getLengthsCount(); i++) {
+            to = Math.min(to + advance.getLengths(i), endOfLog);
+            if (i % 2 == 0) {
+                progress.passOver(to);
+            } else {
+                progress.reach(to);
+            }
+        }
+        progress.raiseFloor();
+    }
+
+    /** Raises the cursor to the end of a range, unless only {@link #advance} may. Returns the end of the part that is before it. */
+    private long reach(OffsetRange range, long endOfLog) {
+        long to = Math.min(range.getTo(), isSelective ? progress.next() : endOfLog);
+        progress.reach(to);
+        return to;
+    }
+
     /** Leases the records in the ranges that can be leased: those that are ready, or whose retry is due. */
     void acquire(QueueAcquire acquire, long clockMs, long endOfLog, QueueResult.Builder result) {
         long lease = leases.nextId();
         long count = 0;
         boolean holdsOthers = progress.runs().leasedBy().containsKey(acquire.getMember());
         for (OffsetRange range : acquire.getRangesList()) {
-            long to = Math.min(range.getTo(), endOfLog);
-            progress.reach(to);
+            long to = reach(range, endOfLog);
             for (StatusRange run : progress.within(range.getFrom(), to)) {
                 if (isReady(run.status(), clockMs)) {
                     Status leased =
@@ -246,8 +278,7 @@ public final class QueueState {
     /** Settles records without delivering them, unless they are leased. */
     void discard(QueueDiscard discard, long endOfLog) {
         for (OffsetRange range : discard.getRangesList()) {
-            long to = Math.min(range.getTo(), endOfLog);
-            progress.reach(to);
+            long to = reach(range, endOfLog);
             for (StatusRange run : progress.within(range.getFrom(), to)) {
                 RunPhase phase = run.status().phase();
                 if (phase == RunPhase.RUN_PHASE_READY || phase == RunPhase.RUN_PHASE_WAITING) {
@@ -258,7 +289,7 @@ public final class QueueState {
         progress.raiseFloor();
     }
 
-    /** Passes over a record that was just appended, although earlier ones are not committed yet. */
+    /** Passes over a record that was just appended, without making earlier ones ready. */
     void passOver(long offset) {
         progress.addGap(offset, offset + 1);
     }
@@ -330,6 +361,10 @@ public final class QueueState {
         return groupId;
     }
 
+    boolean isSelective() {
+        return isSelective;
+    }
+
     public long floor() {
         return progress.floor();
     }
@@ -376,7 +411,7 @@ public final class QueueState {
 
     /** The state without {@link #runs}, which have their own rows. */
     public QueueRow row() {
-        QueueRow.Builder row = QueueRow.newBuilder().setGroupId(groupId);
+        QueueRow.Builder row = QueueRow.newBuilder().setGroupId(groupId).setSelective(isSelective);
         progress.addTo(row);
         leases.addTo(row);
         dead.addTo(row);
@@ -385,7 +420,8 @@ public final class QueueState {
     }
 
     static QueueState of(QueueRow row) {
-        QueueState state = new QueueState(row.getGroupId(), row.getFloor(), row.getFirstDeadNumber());
+        QueueState state =
+                new QueueState(row.getGroupId(), row.getFloor(), row.getFirstDeadNumber(), row.getSelective());
         state.progress.load(row);
         state.leases.load(row);
         state.dead.load(row);

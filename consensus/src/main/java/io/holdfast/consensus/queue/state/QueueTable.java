@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueClockRow;
 import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueDiscard;
+import io.holdfast.internal.v1.QueueOpen;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueReply;
 import io.holdfast.internal.v1.QueueResult;
@@ -65,10 +66,10 @@ public final class QueueTable implements ReplicatedTable {
         QueueResult.Builder result = QueueResult.newBuilder();
         dirty.add(groupId);
         if (operation.hasOpen()) {
-            long start =
-                    Math.max(startOfLog, Math.min(endOfLog, operation.getOpen().getStartOffset()));
+            QueueOpen open = operation.getOpen();
+            long start = Math.max(startOfLog, Math.min(endOfLog, open.getStartOffset()));
             states.computeIfAbsent(
-                    groupId, id -> new QueueState(id, start, operation.getOpen().getFirstDeadNumber()));
+                    groupId, id -> new QueueState(id, start, open.getFirstDeadNumber(), open.getSelective()));
             return result.build();
         }
         QueueState state = states.get(groupId);
@@ -76,6 +77,7 @@ public final class QueueTable implements ReplicatedTable {
             return result.setUnknownGroup(true).build();
         }
         switch (operation.getOperationCase()) {
+            case ADVANCE -> state.advance(operation.getAdvance(), stable);
             case ACQUIRE -> state.acquire(operation.getAcquire(), clockMs, stable, result);
             case SETTLE -> settle(state, operation.getSettle(), entry, result);
             case EXPIRE -> state.expire(operation.getExpire(), clockMs, entry);
@@ -147,7 +149,7 @@ public final class QueueTable implements ReplicatedTable {
                 .build();
         states.forEach((id, other) -> {
             dirty.add(id);
-            if (other != state && stableOffset < offset) {
+            if (other != state && (stableOffset < offset || other.isSelective())) {
                 other.passOver(offset);
             } else if (other != state) {
                 other.discard(copy, offset + 1);
