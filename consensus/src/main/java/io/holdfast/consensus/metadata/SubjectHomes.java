@@ -1,5 +1,6 @@
 package io.holdfast.consensus.metadata;
 
+import java.util.function.BiConsumer;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.Subject;
@@ -53,6 +54,19 @@ public final class SubjectHomes {
     private static List<String> filters(Map<String, TopicRow> topics, String name) {
         TopicRow topic = topics.get(name);
         return topic == null ? List.of() : topic.getConfig().getSubjectsList();
+    }
+
+    List<String> filtersOf(String topic) {
+        return filters(topics, topic);
+    }
+
+    int filterCount() {
+        return listed.size();
+    }
+
+    /** Visits the listed filters that overlap this one, each with the name of its topic, in the same order on all nodes. */
+    void forEachOverlap(SubjectFilter filter, BiConsumer<SubjectFilter, String> visitor) {
+        listed.forEachOverlap(filter, visitor);
     }
 
     /** Null if the subject has no home. */

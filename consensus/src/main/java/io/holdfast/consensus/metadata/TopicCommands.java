@@ -40,6 +40,9 @@ final class TopicCommands {
             context.reply().setTopic(existing);
             return image;
         }
+        if (SubjectClaims.refuses(image, name, command.getConfig().getSubjectsList(), context)) {
+            return image;
+        }
         boolean hasKeys = command.getAssignmentsList().stream().anyMatch(PartitionAssignment::hasKeys);
         TopicRow topic = TopicRow.newBuilder()
                 .setName(name)
@@ -88,6 +91,9 @@ final class TopicCommands {
         }
         if (command.getConfig().hasDedupWindow() && TopicSplits.isUnderWay(existing)) {
             context.refuse("set the dedup window when '" + name + "' has received its new partitions");
+            return image;
+        }
+        if (SubjectClaims.refuses(image, name, command.getConfig().getSubjectsList(), context)) {
             return image;
         }
         int replicas = command.getReplicas() == 0 ? existing.getReplicas() : command.getReplicas();

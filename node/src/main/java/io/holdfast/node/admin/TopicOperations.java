@@ -1,5 +1,6 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicSplits;
@@ -71,7 +72,7 @@ public final class TopicOperations {
         this.executor = node.executor();
         this.timer = node.timer();
         this.limits = node.config().limits();
-        this.updates = new TopicUpdates(metadata, executor, limits);
+        this.updates = new TopicUpdates(metadata, access, executor, limits);
     }
 
     /** The operations, by method. */
@@ -88,11 +89,11 @@ public final class TopicOperations {
 
     private CompletableFuture<CreateTopicResponse> createTopic(RequestContext context, CreateTopicRequest request) {
         Duration left = context.left();
-        return metadata.current(left).thenComposeAsync(image -> create(image, request, left), executor);
+        return metadata.current(left).thenComposeAsync(image -> create(context, image, request, left), executor);
     }
 
     private CompletableFuture<CreateTopicResponse> create(
-            MetadataImage image, CreateTopicRequest request, Duration left) {
+            RequestContext context, MetadataImage image, CreateTopicRequest request, Duration left) {
         CreateTopicCommand equal = TopicPlan.plan(
                         image,
                         metadata.voters(),
@@ -104,10 +105,14 @@ public final class TopicOperations {
                 .setConfig(TopicSettings.checked(image, request.getConfig()))
                 .build();
         TopicSettings.checkMessageBytes(request.getConfig(), limits);
+        List<String> subjects = request.getConfig().getSubjectsList();
+        TopicSubjects.checkFilters(subjects, request.getDeadLetters());
+        TopicSubjects.checkAccess(access, context, "CreateTopic", List.of(), subjects);
         CreateTopicCommand command = request.getDeadLetters()
                 ? TopicPlan.forDeadLetters(equal)
                 : request.getKeysCount() == 0 ? equal : TopicPlan.withKeys(image, equal, request.getKeysList());
         if (request.getPlanOnly()) {
+            SubjectClaims.check(image, request.getName(), subjects);
             TopicRow row = TopicRow.newBuilder()
                     .setName(command.getName())
                     .setReplicas(command.getReplicas())
@@ -160,6 +165,9 @@ public final class TopicOperations {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_TOPIC_EXISTS,
                     "choose another name, or use the topic: '" + name + "' exists");
+        }
+        if (reply.getResult() == MetadataResult.METADATA_RESULT_SUBJECT_CLAIMED) {
+            throw Refusal.of(ErrorReason.ERROR_REASON_SUBJECT_CLAIMED, reply.getMessage());
         }
         if (reply.getResult() == MetadataResult.METADATA_RESULT_INVALID) {
             throw Refusal.invalid(reply.getMessage());

@@ -1,5 +1,8 @@
 package io.holdfast.node.admin;
 
+import java.util.List;
+import io.holdfast.node.request.AccessControl;
+import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -25,11 +28,13 @@ import java.util.concurrent.Executor;
  */
 final class TopicUpdates {
     private final MetadataClient metadata;
+    private final AccessControl access;
     private final Executor executor;
     private final Limits limits;
 
-    TopicUpdates(MetadataClient metadata, Executor executor, Limits limits) {
+    TopicUpdates(MetadataClient metadata, AccessControl access, Executor executor, Limits limits) {
         this.metadata = metadata;
+        this.access = access;
         this.executor = executor;
         this.limits = limits;
     }
@@ -50,7 +55,7 @@ final class TopicUpdates {
         return metadata.current(context.left())
                 .thenApplyAsync(
                         image -> {
-                            TopicRow topic = checked(image, request);
+                            TopicRow topic = checked(context, image, request);
                             TopicConfig wanted = wanted(topic, request);
                             if (wanted.getPartitions() != topic.getAssignmentsCount()) {
                                 TopicPlan.grow(image, topic, wanted.getPartitions(), limits.partitionsPerTopicMax());
@@ -63,7 +68,7 @@ final class TopicUpdates {
     }
 
     /** Returns the topic, if it can get the settings of the request. */
-    private TopicRow checked(MetadataImage image, UpdateTopicRequest request) {
+    private TopicRow checked(RequestContext context, MetadataImage image, UpdateTopicRequest request) {
         TopicRow topic = image.topic(request.getName());
         if (topic == null) {
             throw Refusal.of(
@@ -85,12 +90,16 @@ final class TopicUpdates {
             throw Refusal.invalid("create a new topic for another partitioner: the keys of '" + topic.getName()
                     + "' would be in two partitions");
         }
+        List<String> subjects = wanted.getSubjectsList();
+        TopicSubjects.checkFilters(subjects, topic.getDeadLettersOf() != 0);
+        TopicSubjects.checkAccess(access, context, "UpdateTopic", topic.getConfig().getSubjectsList(), subjects);
+        SubjectClaims.check(image, topic.getName(), subjects);
         return topic;
     }
 
     /** Adds partitions if the request has a higher number, which needs a separate command. */
     private CompletableFuture<TopicRow> grow(RequestContext context, MetadataImage image, UpdateTopicRequest request) {
-        TopicRow topic = checked(image, request);
+        TopicRow topic = checked(context, image, request);
         TopicConfig wanted = wanted(topic, request);
         if (wanted.getPartitions() == topic.getAssignmentsCount()) {
             return CompletableFuture.completedFuture(topic);

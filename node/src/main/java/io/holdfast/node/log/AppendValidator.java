@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -181,7 +182,10 @@ public final class AppendValidator {
     List<RecordBatch> accept(GroupId group, RecordBatch batch) {
         try {
             leader(group); // checked first, because it costs less
-            return check.accept(state.image(), group, batch);
+            MetadataImage image = state.image();
+            List<RecordBatch> parts = check.accept(image, group, batch);
+            SubjectRules.check(image, group, parts);
+            return parts;
         } catch (Refusal e) {
             metrics.refused(e.reason());
             throw e;

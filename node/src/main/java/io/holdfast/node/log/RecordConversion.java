@@ -41,10 +41,7 @@ public final class RecordConversion {
 
     /** @param nowMs the time of a record that has none */
     public static LogRecord toLog(Record record, long nowMs) {
-        List<RecordHeader> headers = new ArrayList<>(record.getHeadersCount());
-        for (Header header : record.getHeadersList()) {
-            headers.add(toLog(header));
-        }
+        List<RecordHeader> headers = headers(record);
         if (record.hasTtl()) {
             headers.add(new RecordHeader(HeaderNames.TTL_MS, ttl(record).getBytes(StandardCharsets.US_ASCII)));
         }
@@ -54,12 +51,6 @@ public final class RecordConversion {
         if (!record.getMessageId().isEmpty()) {
             headers.add(new RecordHeader(
                     HeaderNames.MESSAGE_ID, record.getMessageId().getBytes(StandardCharsets.UTF_8)));
-        }
-        if (!record.getSubject().isEmpty()) {
-            RecordSubjects.set(headers, HeaderNames.SUBJECT, SubjectNames.subject(record.getSubject()));
-        }
-        if (!record.getReplyTo().isEmpty()) {
-            RecordSubjects.set(headers, HeaderNames.REPLY_TO, SubjectNames.subject(record.getReplyTo()));
         }
         if (record.hasDeliverAt()) {
             long due = checkDeliverAt(Headers.millis(record.getDeliverAt()), nowMs);
@@ -71,6 +62,44 @@ public final class RecordConversion {
                 record.hasKey() ? record.getKey().toByteArray() : null,
                 record.hasValue() ? record.getValue().toByteArray() : null,
                 headers);
+    }
+
+    /** The record's own headers, and those of its subjects. */
+    private static List<RecordHeader> headers(Record record) {
+        List<RecordHeader> headers = new ArrayList<>(record.getHeadersCount());
+        for (Header header : record.getHeadersList()) {
+            headers.add(toLog(header));
+        }
+        if (!record.getSubject().isEmpty()) {
+            RecordSubjects.set(headers, HeaderNames.SUBJECT, SubjectNames.subject(record.getSubject()));
+        }
+        if (!record.getReplyTo().isEmpty()) {
+            RecordSubjects.set(headers, HeaderNames.REPLY_TO, SubjectNames.subject(record.getReplyTo()));
+        }
+        return headers;
+    }
+
+    /** The subject in the field, or else a valid one in the header. Refuses an invalid field. */
+    static @Nullable Subject subject(Record record) {
+        if (!record.getSubject().isEmpty()) {
+            return SubjectNames.subject(record.getSubject());
+        }
+        for (Header header : record.getHeadersList()) {
+            if (header.getName().equals(HeaderNames.SUBJECT)) {
+                return RecordSubjects.subject(List.of(toLog(header)));
+            }
+        }
+        return null;
+    }
+
+    /** The same record, with its subjects also in headers. */
+    static Record withSubjectHeaders(Record record) {
+        if (record.getSubject().isEmpty() && record.getReplyTo().isEmpty()) {
+            return record;
+        }
+        Record.Builder copy = record.toBuilder().clearHeaders();
+        headers(record).forEach(header -> copy.addHeaders(toApi(header)));
+        return copy.build();
     }
 
     private static RecordHeader toLog(Header header) {
@@ -221,11 +250,14 @@ public final class RecordConversion {
             api.setValue(UnsafeByteOperations.unsafeWrap(value));
         }
         for (RecordHeader header : record.headers()) {
-            byte[] content = header.value();
-            Header.Builder one = Header.newBuilder().setName(header.name());
-            api.addHeaders(
-                    content == null ? one.setNoValue(true) : one.setValue(UnsafeByteOperations.unsafeWrap(content)));
+            api.addHeaders(toApi(header));
         }
         return api.build();
+    }
+
+    private static Header.Builder toApi(RecordHeader header) {
+        byte[] content = header.value();
+        Header.Builder api = Header.newBuilder().setName(header.name());
+        return content == null ? api.setNoValue(true) : api.setValue(UnsafeByteOperations.unsafeWrap(content));
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.subject.Subject;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -83,11 +84,8 @@ final class RecordPublisher {
         Map<Integer, List<Integer>> byPartition = new TreeMap<>();
         for (int i = 0; i < request.getRecordsCount(); i++) {
             Record record = request.getRecords(i);
-            int partition = record.hasKey()
-                    ? keys.partition(record.getKey().toByteArray())
-                    : record.getMessageId().isEmpty()
-                            ? keyless
-                            : keys.partition(record.getMessageId().getBytes(UTF_8));
+            byte[] key = placingKey(record);
+            int partition = key == null ? keyless : keys.partition(key);
             byPartition.computeIfAbsent(partition, p -> new ArrayList<>()).add(i);
         }
         PublishResult[] results = new PublishResult[request.getRecordsCount()];
@@ -119,6 +117,18 @@ final class RecordPublisher {
             }
             return response(token, List.of(results));
         });
+    }
+
+    /** What chooses the partition: the key, then the subject, then the message id. */
+    private static byte @Nullable [] placingKey(Record record) {
+        if (record.hasKey()) {
+            return record.getKey().toByteArray();
+        }
+        Subject subject = RecordConversion.subject(record);
+        if (subject != null) {
+            return subject.toString().getBytes(UTF_8);
+        }
+        return record.getMessageId().isEmpty() ? null : record.getMessageId().getBytes(UTF_8);
     }
 
     /** If keys have moved to another partition, chooses the partition again when this node knows the new one. */
@@ -162,7 +172,20 @@ final class RecordPublisher {
                         context,
                         group,
                         () -> publishHere(context, group, request),
-                        leader -> LogServiceGrpc.newFutureStub(leader).publish(request));
+                        leader -> LogServiceGrpc.newFutureStub(leader).publish(forLeader(request)));
+    }
+
+    /** A leader of an older version would ignore the fields of subjects, but stores their headers. */
+    private PublishRequest forLeader(PublishRequest request) {
+        if (node.state().image().supports(FeatureLevel.SECOND)) {
+            return request;
+        }
+        return request.toBuilder()
+                .clearRecords()
+                .addAllRecords(request.getRecordsList().stream()
+                        .map(RecordConversion::withSubjectHeaders)
+                        .toList())
+                .build();
     }
 
     /** Creates a batch of each series of records that are all scheduled or all not scheduled. */

@@ -1,5 +1,7 @@
 package io.holdfast.node.queue;
 
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -223,6 +225,10 @@ final class DeadLetterMover {
     static LogRecord withoutContent(LogRecord record) {
         List<RecordHeader> headers = new ArrayList<>(record.headers());
         headers.removeIf(header -> !header.name().startsWith(HeaderNames.DEAD_LETTER_PREFIX));
+        Subject subject = RecordSubjects.subject(record.headers());
+        if (subject != null) {
+            RecordSubjects.set(headers, HeaderNames.SUBJECT, subject);
+        }
         header(headers, "content", "too large to be copied: read it from its original topic");
         return new LogRecord(record.timestampMs(), null, null, headers);
     }

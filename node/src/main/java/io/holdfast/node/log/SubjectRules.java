@@ -1,0 +1,66 @@
+package io.holdfast.node.log;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.subject.InvalidSubjectException;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the subjects of new records in topics that list subjects. The records of other topics are not decoded. Any thread. */
+final class SubjectRules {
+    private SubjectRules() {}
+
+    /**
+     * @param parts batches whose encoding is checked
+     * @throws Refusal if the subject of a record is invalid, or is neither listed by the topic nor its name
+     */
+    static void check(MetadataImage image, GroupId group, List<RecordBatch> parts) {
+        TopicRow topic = image.topic(group.topicId());
+        if (topic == null || topic.getConfig().getSubjectsCount() == 0) {
+            return;
+        }
+        Set<Subject> checked = new HashSet<>();
+        for (RecordBatch part : parts) {
+            part.forEachStored(0, (offsetDelta, record) -> {
+                Subject subject = subject(record);
+                if (subject != null && checked.add(subject)) {
+                    checkListed(image, topic, subject);
+                }
+            });
+        }
+    }
+
+    private static @Nullable Subject subject(LogRecord record) {
+        try {
+            return RecordSubjects.checkedSubject(record.headers());
+        } catch (InvalidSubjectException e) {
+            throw refusal(e.getMessage() + " (header " + HeaderNames.SUBJECT + ")");
+        }
+    }
+
+    private static void checkListed(MetadataImage image, TopicRow topic, Subject subject) {
+        if (subject.toString().equals(topic.getName())) {
+            return;
+        }
+        Home home = image.homes().of(subject);
+        if (home == null || home.topic().getTopicId() != topic.getTopicId()) {
+            throw refusal("correct the subject, or add it to the subjects of topic '" + topic.getName()
+                    + "': the topic does not list '" + subject + "'");
+        }
+    }
+
+    private static Refusal refusal(String message) {
+        return Refusal.of(ErrorReason.ERROR_REASON_INVALID_BATCH, message);
+    }
+}
