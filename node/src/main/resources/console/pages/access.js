@@ -8,7 +8,7 @@ import { explain } from '../lib/page.js';
 import { badge, empty, table } from '../lib/table.js';
 
 const ACTIONS = ['DESCRIBE', 'PUBLISH', 'CONSUME', 'CREATE', 'ALTER', 'DELETE', 'OPERATE'];
-const TYPES = ['TOPIC', 'GROUP', 'PRODUCER', 'CLUSTER'];
+const TYPES = ['TOPIC', 'GROUP', 'PRODUCER', 'SUBJECT', 'CLUSTER'];
 
 /** Users, and what they may do. @param {import('../lib/page.js').Page} page */
 export default function open(page) {
@@ -18,7 +18,7 @@ export default function open(page) {
 
   const reload = page.every(10, async (signal) => {
     [users, permissions] = await Promise.all([
-      list('/v1/users', 'users', {}, signal), list('/v1/permissions', 'permissions', {}, signal)]);
+      list('/v1/users', 'users', {}, signal), list('/v1/permissions', 'permissions', { withSubjects: true }, signal)]);
   });
 
   const check = async (event) => {
@@ -70,7 +70,7 @@ export default function open(page) {
 const needFields = html`
   <label>Action <select name="action">${ACTIONS.map((one) => html`<option value=${one}>${words(one)}</option>`)}</select></label>
   <label>Resource <select name="resourceType">${TYPES.map((one) => html`<option value=${one}>${words(one)}</option>`)}</select></label>
-  <label>Name <input name="resource" placeholder="a name, or a prefix with *" autocomplete="off"></label>`;
+  <label>Name <input name="resource" placeholder="a name, a prefix with *, or a filter of subjects" autocomplete="off"></label>`;
 
 /** The arguments of the command line for a permission. */
 function permissionCommand(verb, { grantee = 'USER', action = 'DESCRIBE', resourceType = 'TOPIC', resource = 'TOPIC' }) {

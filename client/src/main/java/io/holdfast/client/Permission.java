@@ -4,7 +4,7 @@ package io.holdfast.client;
  * Allows a user or a role to do something.
  *
  * @param grantee the name of a user, or {@code role:} and the name of a role
- * @param resource a name, or a prefix that ends with {@code *}; empty for the cluster
+ * @param resource a name, or a prefix that ends with {@code *}; empty for the cluster. For subjects, a filter such as {@code orders.>}
  */
 public record Permission(String grantee, Action action, ResourceType type, String resource) {
     /** An action on a resource. A permission for any other action on a resource also permits DESCRIBE. */
@@ -31,6 +31,8 @@ public record Permission(String grantee, Action action, ResourceType type, Strin
         /** A named producer. */
         PRODUCER,
         /** The cluster itself. It has no name. */
-        CLUSTER
+        CLUSTER,
+        /** Subjects: PUBLISH to them, subscribe to them (CONSUME), or list them in a topic (CREATE). */
+        SUBJECT
     }
 }

@@ -52,6 +52,14 @@ public final class PermissionCommand implements Runnable {
         @Nullable
         String producer;
 
+        @Option(
+                names = "--subject",
+                paramLabel = "FILTER",
+                description = "Subjects, such as 'orders.>'. publish permits messages to them, consume permits"
+                        + " subscriptions, and create permits a topic to list them.")
+        @Nullable
+        String subject;
+
         @Option(names = "--cluster", description = "The cluster: nodes, users and permissions.")
         boolean cluster;
     }
@@ -84,11 +92,14 @@ public final class PermissionCommand implements Runnable {
         if (others.producer != null) {
             permissions.add(new Permission(grantee, action, ResourceType.PRODUCER, others.producer));
         }
+        if (others.subject != null) {
+            permissions.add(new Permission(grantee, action, ResourceType.SUBJECT, others.subject));
+        }
         if (others.cluster) {
             permissions.add(new Permission(grantee, action, ResourceType.CLUSTER, ""));
         }
         if (permissions.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "name a TOPIC, or give --group, --producer or --cluster");
+            throw new ParameterException(spec.commandLine(), "name a TOPIC, or give --group, --producer, --subject or --cluster");
         }
         return permissions;
     }
@@ -107,6 +118,7 @@ public final class PermissionCommand implements Runnable {
                 "  holdfast permission grant billing publish invoices",
                 "  holdfast permission grant billing consume 'orders.*' --group 'billing-*'",
                 "  holdfast permission grant billing publish --producer 'billing-*'",
+                "  holdfast permission grant billing consume --subject 'orders.>'",
                 "  holdfast permission grant role:operators operate --cluster"
             })
     int grant(@Mixin ConnectOptions connect, @Mixin Grant grant) {

@@ -1,5 +1,7 @@
 package io.holdfast.node.security;
 
+import io.holdfast.node.request.SubjectNames;
+import java.util.Set;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.ChangePermissionsCommand;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 final class PermissionOperations {
     private static final int RESOURCE_CHARACTERS_MAX = 300;
     private static final int PERMISSIONS_AT_ONCE_MAX = 1_000;
+    private static final Set<Action> ACTIONS_ON_SUBJECTS = Set.of(Action.ACTION_PUBLISH, Action.ACTION_CONSUME, Action.ACTION_CREATE);
 
     private final NodeContext node;
 
@@ -94,7 +97,11 @@ final class PermissionOperations {
             UserChanges.checkUser(grantee);
         }
         checkMeaning(permission.getAction(), permission.getResourceType(), permission.getResource());
-        if (permission.getResource().length() > RESOURCE_CHARACTERS_MAX) {
+        if (permission.getResourceType() == ResourceType.RESOURCE_TYPE_SUBJECT) {
+            if (!ACTIONS_ON_SUBJECTS.contains(permission.getAction())) {
+                throw Refusal.invalid("grant publish, consume or create: other actions have no meaning for subjects");
+            }
+        } else if (permission.getResource().length() > RESOURCE_CHARACTERS_MAX) {
             throw Refusal.invalid("name the resource, or a prefix of its name, with at most " + RESOURCE_CHARACTERS_MAX
                     + " characters");
         }
@@ -106,6 +113,10 @@ final class PermissionOperations {
         }
         if (type == ResourceType.RESOURCE_TYPE_UNSPECIFIED || type == ResourceType.UNRECOGNIZED) {
             throw Refusal.invalid("set a resource type that this version knows");
+        }
+        if (type == ResourceType.RESOURCE_TYPE_SUBJECT) {
+            SubjectNames.filter(resource);
+            return;
         }
         if (resource.isEmpty() != (type == ResourceType.RESOURCE_TYPE_CLUSTER)) {
             throw Refusal.invalid("name the resource, or a prefix that ends with *; only the cluster has no name");
@@ -120,6 +131,9 @@ final class PermissionOperations {
     }
 
     CompletableFuture<ListPermissionsResponse> listPermissions(RequestContext context, ListPermissionsRequest request) {
+        if (request.getResourceType() == ResourceType.RESOURCE_TYPE_SUBJECT) {
+            SubjectNames.filter(request.getResource());
+        }
         Users users = node.state().image().users();
         UserRow user = users.get(request.getGrantee());
         List<Permission> found = users.permissions().values().stream()
@@ -144,6 +158,7 @@ final class PermissionOperations {
         Action action = request.getAction() == Action.ACTION_UNSPECIFIED ? one.getAction() : request.getAction();
         return request.getResourceType() == ResourceType.RESOURCE_TYPE_UNSPECIFIED
                 ? one.getAction() == action
+                        && (request.getWithSubjects() || one.getResourceType() != ResourceType.RESOURCE_TYPE_SUBJECT)
                 : AccessControl.allows(one, new Need(action, request.getResourceType(), request.getResource()));
     }
 

@@ -54,6 +54,7 @@ public final class KafkaAcls {
         this.operations = gateway.operations();
     }
 
+    /** Without those on subjects, which Kafka has no resource type for. */
     private CompletableFuture<List<Permission>> permissions(RequestContext context, String page) {
         return operations
                 .call(
