@@ -8,6 +8,7 @@ export function produce(topic, done) {
   ask({
     title: `Produce to ${topic}`,
     fields: (values) => html`
+      <label>Subject <input name="subject" placeholder="none, or orders.eu.created" autocomplete="off"></label>
       <label>Key <input name="key" placeholder="none" autocomplete="off"></label>
       <label>Value <textarea name="value" rows="6" spellcheck="false"></textarea></label>
       ${headerFields(values)}
@@ -33,7 +34,7 @@ const delayOf = ({ delay = '' }) => delay.trim() || undefined;
 /** What the button and the command send. */
 function recordOf(values) {
   const headers = filledRows(values).map((row) => ({ name: values[`headerName${row}`] ?? '', value: values[`headerValue${row}`] ?? '' }));
-  return { key: values.key || undefined, value: values.value ?? '', headers: headers.length > 0 ? headers : undefined };
+  return { subject: values.subject?.trim() || undefined, key: values.key || undefined, value: values.value ?? '', headers: headers.length > 0 ? headers : undefined };
 }
 
 /** The numbers of the rows of headers that are not empty, in order. */

@@ -64,6 +64,8 @@ export function matches({ record }, text) {
 /** Everything that a stored record has. */
 export const details = ({ record }, form) => html`
   <dl>
+    ${record.subject ? html`<dt>Subject</dt><dd><pre>${record.subject}</pre></dd>` : nothing}
+    ${record.replyTo ? html`<dt>Reply to</dt><dd><pre>${record.replyTo}</pre></dd>` : nothing}
     <dt>Key</dt><dd>${whole(record, 'key', form)}</dd>
     <dt>Value</dt><dd>${whole(record, 'value', form)}</dd>
     ${record.headers.map((header) => html`<dt>${header.name}</dt><dd>${whole(header, 'value', form)}</dd>`)}

@@ -17,11 +17,13 @@ const exists = (config) => config.partitions !== undefined;
 const hasKafkaPartitioner = (config) => config.partitioner === 'KAFKA';
 const spanValue = (text) => (text ? span(seconds(text)) : '');
 const sizeValue = (number) => (Number(number) > 0 ? size(Number(number)) : '');
+const subjectsValue = (config) => (config.subjects ?? []).join(' ');
 /** An empty field and a zero both remove a limit. */
 const isNoLimit = (text) => /^(0+\s*[a-z]*)?$/i.test(text);
 
 /** Inputs for the settings of a topic. @param {object} [config] what it has now */
 export const settingsFields = (config = {}) => html`
+  <label>Store the subjects <input name="subjects" placeholder="none, or orders.> refunds.*" autocomplete="off" .value=${subjectsValue(config)}></label>
   <label>Keep records for <input name="retainFor" placeholder="no limit, or 7d" .value=${spanValue(config.retainFor)}></label>
   <label>Largest size of a partition <input name="retainBytes" placeholder="no limit, or 10GiB"
     .value=${sizeValue(config.retainBytes)}></label>
@@ -49,6 +51,8 @@ export function changedSettings(values, config = {}) {
   };
   ['retainFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax'].forEach((name) => setLimit(name, spanValue));
   ['retainBytes', 'maxMessageBytes'].forEach((name) => setLimit(name, sizeValue));
+  const subjects = (values.subjects ?? '').split(' ').filter(Boolean);
+  set('subjects', subjects.join(' '), subjectsValue(config), subjects);
   set('compaction', Boolean(values.compact), Boolean(config.compaction), values.compact ? {} : null);
   set('stampAppendTime', Boolean(values.stampAppendTime), Boolean(config.stampAppendTime), Boolean(values.stampAppendTime));
   if (!exists(config) && values.kafkaPartitioner) {
@@ -62,6 +66,8 @@ export function settingsOptions(changed) {
   const time = (value) => (value === null ? '0s' : value);
   const amount = (value) => (value === null ? '0' : value);
   return {
+    subjects: changed.subjects?.join(','),
+    'no-subjects': changed.subjects?.length === 0,
     'retain-for': time(changed.retainFor),
     'retain-bytes': amount(changed.retainBytes),
     'dedup-window': time(changed.dedupWindow),

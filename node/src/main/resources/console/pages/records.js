@@ -152,7 +152,8 @@ export default function open(page) {
     return html`<li>
       <button type="button" class="row" aria-expanded=${opened.has(key)} @click=${() => toggle(key)}>
         <span class="place">${key}</span><span class="when">${moment(record.appendTime)}</span>
-        <span class="key">${brief(record.record, 'key')}</span><span class="value">${brief(record.record, 'value')}</span>
+        <span class="key">${brief(record.record, 'key')}</span><span class="value">${record.record.subject
+    ? html`<span class="muted">${record.record.subject}</span> ` : nothing}${brief(record.record, 'value')}</span>
       </button>
       ${opened.has(key) ? html`<div class="details">${details(record, form)}
         <p><a href="#/record/${topic}/${record.partition}/${record.offset}">Which groups have it?</a></p></div>` : nothing}

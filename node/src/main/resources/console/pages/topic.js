@@ -68,6 +68,7 @@ const figures = (topic, total) => html`<section class="figures" aria-label="Now"
   ${figure('Written', total ? perSecond(total.rate) : '–')}
   ${figure('Size', total ? bytes(total.bytes) : '–', 'on one replica')}
   ${figure('Keeps', retention(topic.config))}
+  ${topic.config.subjects?.length > 0 ? figure('Subjects', topic.config.subjects[0], topic.config.subjects.slice(1).join(' ')) : nothing}
   ${topic.config.dedupWindow ? figure('Ignores repeated ids', `within ${duration(seconds(topic.config.dedupWindow))}`) : nothing}
 </section>`;
 

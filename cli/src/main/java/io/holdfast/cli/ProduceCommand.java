@@ -17,6 +17,8 @@ import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.InvalidSubjectException;
+import io.holdfast.subject.Subject;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,6 +103,14 @@ final class ProduceCommand implements Callable<Integer> {
             description = "Key of every record. All records then go to one partition, in order.")
     @Nullable
     String key;
+
+    @Option(
+            names = "--subject",
+            paramLabel = "SUBJECT",
+            description = "Subject of every record, such as orders.eu.created. Records without a key then go to one"
+                    + " partition, in order.")
+    @Nullable
+    String subject;
 
     @Option(
             names = "--key-separator",
@@ -248,6 +258,13 @@ final class ProduceCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "with --delete each line is a key: leave out --key and --key-separator");
         }
+        if (subject != null) {
+            try {
+                Subject.parse(subject);
+            } catch (InvalidSubjectException e) {
+                throw new ParameterException(spec.commandLine(), "--subject: " + e.getMessage());
+            }
+        }
         if (priority != null && priority > PRIORITY_MAX) {
             throw new ParameterException(spec.commandLine(), "choose a --priority from 0 to 9, not " + priority);
         }
@@ -311,7 +328,7 @@ final class ProduceCommand implements Callable<Integer> {
 
     /** An option replaces what a line of JSON says. */
     private ProducerRecord withOptions(ProducerRecord plain) {
-        ProducerRecord record = plain;
+        ProducerRecord record = subject == null ? plain : plain.withSubject(subject);
         if (priority != null) {
             record = without(HeaderNames.PRIORITY, record).withPriority(priority);
         }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.RecordSubjects;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
@@ -29,6 +30,12 @@ public final class RecordText {
         object.put("offset", record.offset());
         object.put("time", Instant.ofEpochMilli(record.timestampMs()).toString());
         object.put("append_time", Instant.ofEpochMilli(record.appendTimeMs()).toString());
+        if (RecordSubjects.subject(record.headers()) != null) {
+            object.put("subject", record.subject());
+        }
+        if (record.replyTo() != null) {
+            object.put("reply_to", record.replyTo());
+        }
         put(object, "key", record.key());
         put(object, "value", record.value());
         if (!record.headers().isEmpty()) {

@@ -7,12 +7,13 @@ import io.holdfast.client.TopicConfig;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.Units;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
-/** Settings of a topic: retention, deduplication, rate, compaction, and rules for new records. Settings that are not given stay as they are. */
+/** Settings of a topic: subjects, retention, deduplication, rate, compaction, and rules for new records. Settings that are not given stay as they are. */
 public final class TopicOptions {
     enum Settled {
         keep,
@@ -38,6 +39,18 @@ public final class TopicOptions {
             return Arguments.read(() -> Units.bytes(text));
         }
     }
+
+    @Option(
+            names = "--subjects",
+            split = ",",
+            paramLabel = "FILTER",
+            description = "Store the messages of these subjects, such as 'orders.>,refunds.*'. Replaces the earlier"
+                    + " list. No other topic may list one of the subjects.")
+    @Nullable
+    List<String> subjects;
+
+    @Option(names = "--no-subjects", description = "List no subjects, which is the default.")
+    boolean noSubjects;
 
     @Option(
             names = "--retain-for",
@@ -213,6 +226,12 @@ public final class TopicOptions {
     }
 
     private void applyToNewRecords(TopicConfig.Builder config) {
+        if (subjects != null && noSubjects) {
+            throw new ConfigException("give --subjects or --no-subjects, not both");
+        }
+        if (subjects != null || noSubjects) {
+            config.subjects(subjects == null ? List.of() : subjects);
+        }
         if (partitioner != null) {
             config.partitioner(Partitioner.valueOf(partitioner.name().toUpperCase(Locale.ROOT)));
         }
@@ -311,6 +330,9 @@ public final class TopicOptions {
         }
         if (!config.kafkaSettings().isEmpty()) {
             text.append(", ").append(config.kafkaSettings().size()).append(" settings that only Kafka's clients read");
+        }
+        if (!config.subjects().isEmpty()) {
+            text.append(", subjects ").append(String.join(" ", config.subjects()));
         }
         return text.toString();
     }

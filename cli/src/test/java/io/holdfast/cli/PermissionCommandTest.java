@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,52 @@ class PermissionCommandTest {
             assertThat(run(0, at, "permission", "list"))
                     .contains("role:readers")
                     .doesNotContain("billing");
+        }
+    }
+
+    @Test
+    void shouldLetOnlyThoseListSubjectsWhoMayCreateThem(@TempDir Path data, @TempDir Path keys) throws Exception {
+        String host = OneNode.newHost();
+        CommandRun.output("certificate", "create", "--out", keys.toString(), host, "--user", "admin", "--user", "anna");
+        BiFunction<String, String, String> as = (user, line) -> {
+            List<String> all = new ArrayList<>(List.of(line.split(" ")));
+            all.addAll(List.of(
+                    "--address",
+                    host + ":7400",
+                    "--certificates",
+                    keys.resolve(user).toString()));
+            CommandRun run = CommandRun.of(all.toArray(String[]::new));
+            return run.code() + " " + new String(run.out(), StandardCharsets.UTF_8) + run.err();
+        };
+        try (Node node = OneNode.start(data, host, "security.certificates=" + keys)) {
+            for (String line : List.of(
+                    "user create anna",
+                    "permission grant anna create shop --subject orders.*.>",
+                    "permission grant anna alter shop",
+                    "permission check anna create --subject orders.eu.*",
+                    "permission check anna publish --subject _INBOX.>",
+                    "permission check anna consume --subject _INBOX.mine.*")) {
+                assertThat(as.apply("admin", line)).startsWith("0 ");
+            }
+            assertThat(as.apply("admin", "permission check anna consume --subject _INBOX.*.x"))
+                    .startsWith("1 no");
+            assertThat(as.apply("admin", "permission grant anna alter --subject a"))
+                    .contains("no meaning");
+            assertThat(as.apply("admin", "permission grant anna publish --subject a.>.b"))
+                    .contains("last token");
+            assertThat(as.apply("admin", "permission who create --subject orders.eu.x"))
+                    .contains("anna");
+
+            assertThat(as.apply("anna", "topic create shop --subjects orders.>"))
+                    .contains("may not create subject 'orders.>'");
+            assertThat(as.apply("anna", "topic create shop --subjects orders.eu.>"))
+                    .startsWith("0 ");
+            assertThat(as.apply("admin", "permission revoke anna create --subject orders.*.>"))
+                    .startsWith("0 ");
+            assertThat(as.apply("anna", "topic update shop --subjects orders.eu.>,orders.us.>"))
+                    .contains("may not create subject 'orders.us.>'");
+            assertThat(as.apply("anna", "topic update shop --subjects orders.eu.paid"))
+                    .startsWith("0 ");
         }
     }
 }

@@ -1,6 +1,12 @@
 package io.holdfast.client;
 
 import io.holdfast.client.RoutingCache.PartitionKey;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the partition of a record, by its key. Guarded by the producer's lock. */
 final class KeyPlacement {
@@ -23,6 +30,23 @@ final class KeyPlacement {
 
     KeyPlacement(RoutingCache routes) {
         this.routes = routes;
+    }
+
+    /** What chooses the partition of a record: its key, then its subject, then its message id. */
+    static byte @Nullable [] keyOf(LogRecord record) {
+        if (record.key() != null || record.headers().isEmpty()) {
+            return record.key();
+        }
+        Subject subject = RecordSubjects.subject(record.headers());
+        if (subject != null) {
+            return subject.toString().getBytes(StandardCharsets.UTF_8);
+        }
+        for (RecordHeader header : record.headers()) {
+            if (header.name().equals(HeaderNames.MESSAGE_ID)) {
+                return header.value();
+            }
+        }
+        return null;
     }
 
     KeyRanges ranges(String topic) {

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A record to send. Arrays are not copied, so do not change them until the record is acknowledged.
  *
- * @param partition null: the partition of the key, or, without a key, any partition
+ * @param partition null: the partition of the key, else of the subject, else of the message id, else any partition
  */
 public record ProducerRecord(
         String topic,
@@ -60,15 +62,35 @@ public record ProducerRecord(
 
     /**
      * Sets the message id. A topic with a dedup window does not store a record if it stored one with the same id within the window; the
-     * result is then the position of the earlier record. Without a key, the id determines the partition.
+     * result is then the position of the earlier record. Without a key and a subject, the id determines the partition.
      */
     public ProducerRecord withMessageId(String id) {
         return with(HeaderNames.MESSAGE_ID, id);
     }
 
-    byte @Nullable [] messageId() {
-        RecordHeader id = header(HeaderNames.MESSAGE_ID);
-        return id == null ? null : id.value();
+    /**
+     * Sets what the record is about, such as {@code orders.eu.created}. A topic that lists subjects refuses the batch of a record with
+     * another one. Without a key, the subject determines the partition.
+     *
+     * @throws IllegalArgumentException if the text is not a subject
+     */
+    public ProducerRecord withSubject(String subject) {
+        return with(HeaderNames.SUBJECT, Subject.parse(subject));
+    }
+
+    /**
+     * Sets the subject to which a receiver sends its reply.
+     *
+     * @throws IllegalArgumentException if the text is not a subject
+     */
+    public ProducerRecord withReplyTo(String subject) {
+        return with(HeaderNames.REPLY_TO, Subject.parse(subject));
+    }
+
+    private ProducerRecord with(String header, Subject subject) {
+        List<RecordHeader> changed = new ArrayList<>(headers);
+        RecordSubjects.set(changed, header, subject);
+        return new ProducerRecord(topic, partition, key, value, List.copyOf(changed), timestampMs);
     }
 
     boolean isScheduled() {
@@ -77,7 +99,7 @@ public record ProducerRecord(
 
     private @Nullable RecordHeader header(String name) {
         if (headers.isEmpty()) {
-            return null; // most records have no headers, and this is called twice for each
+            return null; // most records have no headers
         }
         for (RecordHeader header : headers) {
             if (header.name().equals(name)) {

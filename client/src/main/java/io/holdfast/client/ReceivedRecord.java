@@ -1,7 +1,10 @@
 package io.holdfast.client;
 
 import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,4 +23,16 @@ public record ReceivedRecord(
         long appendTimeMs,
         byte @Nullable [] key,
         byte @Nullable [] value,
-        List<RecordHeader> headers) {}
+        List<RecordHeader> headers) {
+
+    /** What the record is about, such as {@code orders.eu.created}. Without a valid subject in its headers, the name of its topic. */
+    public String subject() {
+        return Objects.toString(RecordSubjects.subject(headers), topic);
+    }
+
+    /** The subject to which a receiver sends its reply; null if the record names none. */
+    public @Nullable String replyTo() {
+        Subject replyTo = RecordSubjects.replyTo(headers);
+        return replyTo == null ? null : replyTo.toString();
+    }
+}

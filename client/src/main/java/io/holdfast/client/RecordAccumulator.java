@@ -1,16 +1,15 @@
 package io.holdfast.client;
 
 import io.holdfast.client.RoutingCache.PartitionKey;
-import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
-import io.holdfast.record.RecordHeader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,7 +66,7 @@ final class RecordAccumulator {
      */
     PartitionBuffer add(ProducerRecord record, LogRecord log, int bytes, SendCallback callback) {
         Integer asked = record.partition();
-        byte[] key = record.key() != null ? record.key() : record.messageId();
+        byte[] key = KeyPlacement.keyOf(log);
         boolean byKey = asked == null && key != null;
         int partition;
         if (asked != null) {
@@ -221,16 +220,6 @@ final class RecordAccumulator {
     }
 
     private static byte[] placingKey(LogRecord record) {
-        byte[] key = record.key();
-        if (key != null) {
-            return key;
-        }
-        for (RecordHeader header : record.headers()) {
-            byte[] id = header.value();
-            if (header.name().equals(HeaderNames.MESSAGE_ID) && id != null) {
-                return id;
-            }
-        }
-        throw new IllegalStateException("a record that was placed by a key has none");
+        return Objects.requireNonNull(KeyPlacement.keyOf(record), "a record that was placed by a key has none");
     }
 }

@@ -127,7 +127,9 @@ public final class SecurityAdmin {
 
     /** What a user or role may do, the permissions of the user's roles included; null for all permissions. */
     public List<Permission> permissions(@Nullable String grantee) {
-        return list(ListPermissionsRequest.newBuilder().setGrantee(grantee == null ? "" : grantee).setWithSubjects(true));
+        return list(ListPermissionsRequest.newBuilder()
+                .setGrantee(grantee == null ? "" : grantee)
+                .setWithSubjects(true));
     }
 
     /** The permissions that allow something, with those who have them. Administrators need none and are not among them. */

@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param timestampBeforeMax a record is refused if its timestamp is more than this before the leader's clock. null: no limit
  * @param timestampAfterMax the same for a timestamp after the leader's clock
  * @param kafkaSettings settings that Kafka's clients have set and read back, such as {@code segment.ms}. They have no effect
+ * @param subjects the topic stores the messages of these subjects: at most 100 filters, such as {@code orders.>}. No other topic may list
+ *     one of the subjects
  */
 public record TopicConfig(
         int partitions,
@@ -51,9 +54,11 @@ public record TopicConfig(
         boolean stampAppendTime,
         @Nullable Duration timestampBeforeMax,
         @Nullable Duration timestampAfterMax,
-        Map<String, String> kafkaSettings) {
+        Map<String, String> kafkaSettings,
+        List<String> subjects) {
 
     public TopicConfig {
+        subjects = List.copyOf(subjects);
         kafkaSettings = Collections.unmodifiableMap(new TreeMap<>(kafkaSettings));
     }
 
@@ -85,7 +90,8 @@ public record TopicConfig(
                 false,
                 null,
                 null,
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     public static Builder builder() {
@@ -111,6 +117,7 @@ public record TopicConfig(
         builder.timestampBeforeMax = timestampBeforeMax;
         builder.timestampAfterMax = timestampAfterMax;
         builder.kafkaSettings = kafkaSettings;
+        builder.subjects = subjects;
         return builder;
     }
 
@@ -132,6 +139,7 @@ public record TopicConfig(
         private @Nullable Duration timestampBeforeMax;
         private @Nullable Duration timestampAfterMax;
         private Map<String, String> kafkaSettings = Map.of();
+        private List<String> subjects = List.of();
 
         private Builder() {}
 
@@ -215,6 +223,15 @@ public record TopicConfig(
             return this;
         }
 
+        public Builder subjects(List<String> subjects) {
+            this.subjects = subjects;
+            return this;
+        }
+
+        public Builder subjects(String... subjects) {
+            return subjects(List.of(subjects));
+        }
+
         public TopicConfig build() {
             return new TopicConfig(
                     partitions,
@@ -232,7 +249,8 @@ public record TopicConfig(
                     stampAppendTime,
                     timestampBeforeMax,
                     timestampAfterMax,
-                    kafkaSettings);
+                    kafkaSettings,
+                    subjects);
         }
     }
 }

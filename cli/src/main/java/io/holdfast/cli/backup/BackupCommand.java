@@ -184,8 +184,9 @@ public final class BackupCommand implements Runnable {
             @Option(
                             names = {"-t", "--topic"},
                             paramLabel = "TOPIC[=NAME]",
-                            description = "Restore only this topic and its queue groups, optionally under another name;"
-                                    + " may be repeated. Default: all topics.")
+                            description =
+                                    "Restore only this topic and its queue groups, optionally under another name;"
+                                            + " may be repeated. Under another name, it lists no subjects. Default: all topics.")
                     @Nullable
                     List<String> only,
             @Option(
@@ -221,6 +222,7 @@ public final class BackupCommand implements Runnable {
                         + ". Delete them, restore under another name with --topic TOPIC=NAME, or continue with"
                         + " --resume");
             }
+            run.checkSubjects().forEach(Output::error);
             String what = choice.parts().size() + " topics of the backup of "
                     + choice.records().time();
             if (plan) {

@@ -14,6 +14,7 @@ import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.node.config.ConfigException;
 import io.holdfast.record.DeadLetterTopics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,6 +66,46 @@ final class RestoreRun {
                     .forEach(group -> found.add("consumer group " + group.name()));
         }
         return found;
+    }
+
+    /**
+     * Finds out before the restore whether the topics can list their subjects.
+     *
+     * @return a note for each topic that is restored without its subjects
+     */
+    List<String> checkSubjects() {
+        List<String> notes = new ArrayList<>();
+        for (TopicPart topic : choice.parts()) {
+            List<String> subjects = saved(topic).subjects();
+            if (subjects.isEmpty()) {
+                continue;
+            }
+            String name = choice.newName(topic.name());
+            if (isRenamed(topic)) {
+                notes.add("topic " + name + " lists no subjects, because it has a new name. To list those of "
+                        + topic.name() + " (" + String.join(" ", subjects) + "), use holdfast topic update --subjects");
+            } else {
+                checkSubjects(name, config(topic));
+            }
+        }
+        return notes;
+    }
+
+    private void checkSubjects(String name, TopicConfig config) {
+        try {
+            client.topics()
+                    .validate(
+                            name,
+                            unbounded(config).toBuilder()
+                                    .subjects(config.subjects())
+                                    .build());
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.SUBJECT_CLAIMED) {
+                throw e;
+            }
+            throw new ConfigException("topic " + name + " cannot list its subjects: " + e.getMessage()
+                    + ". Or restore it without them, under another name: --topic " + name + "=NAME");
+        }
     }
 
     void run() throws IOException {
@@ -181,10 +222,23 @@ final class RestoreRun {
     }
 
     private TopicConfig config(TopicPart topic) {
-        TopicConfig config =
-                ConfigText.merge(topic.settings(), TopicConfig.builder().build(), topic.name());
+        TopicConfig.Builder config = saved(topic).toBuilder();
         Integer replicas = choice.replicas();
-        return replicas == null ? config : config.toBuilder().replicas(replicas).build();
+        if (replicas != null) {
+            config.replicas(replicas);
+        }
+        if (isRenamed(topic)) {
+            config.subjects(List.of()); // a subject has one home, and the original may still be there
+        }
+        return config.build();
+    }
+
+    private static TopicConfig saved(TopicPart topic) {
+        return ConfigText.merge(topic.settings(), TopicConfig.builder().build(), topic.name());
+    }
+
+    private boolean isRenamed(TopicPart topic) {
+        return !choice.newName(topic.name()).equals(topic.name());
     }
 
     private List<Long> ends(String topic) {

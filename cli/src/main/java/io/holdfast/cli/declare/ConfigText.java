@@ -10,6 +10,7 @@ import io.holdfast.node.config.Numbers;
 import io.holdfast.node.config.Units;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class ConfigText {
     private static final String NONE = "none";
     /** Values that are not written, because a new configuration has them. */
-    private static final List<Object> UNSET = List.of(0, 0L, false, Map.of(), Partitioner.RANGES);
+    private static final List<Object> UNSET = List.of(0, 0L, false, Map.of(), List.of(), Partitioner.RANGES);
 
     private ConfigText() {}
 
@@ -106,6 +107,9 @@ public final class ConfigText {
         if (component.getType() == Map.class) {
             return texts(node, place);
         }
+        if (component.getType() == List.class) {
+            return list(node, place);
+        }
         if (!node.isValueNode()) {
             throw new ConfigException(place + ": expected a single value");
         }
@@ -135,6 +139,21 @@ public final class ConfigText {
         } catch (IllegalArgumentException | TypeConversionException e) {
             throw new ConfigException(place + ": " + e.getMessage());
         }
+    }
+
+    /** A list replaces the whole earlier one. */
+    private static List<String> list(JsonNode node, String place) {
+        if (!node.isArray() && !node.asText().equalsIgnoreCase(NONE)) {
+            throw new ConfigException(place + ": write a list, such as [\"orders.>\"], or none");
+        }
+        List<String> texts = new ArrayList<>();
+        for (JsonNode one : node) {
+            if (!one.isValueNode() || one.isNull()) {
+                throw new ConfigException(place + ": expected a single value as each item");
+            }
+            texts.add(one.asText());
+        }
+        return texts;
     }
 
     /** A mapping replaces the whole earlier one. */

@@ -1,9 +1,13 @@
 package io.holdfast.cli.declare;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import io.holdfast.cli.declare.SubjectMoves.Step;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.Topic;
@@ -13,9 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The changes that make a cluster match a file. They do not affect what the file does not name. */
 final class DeclaredChanges {
@@ -61,7 +67,7 @@ final class DeclaredChanges {
     /** @throws io.holdfast.node.config.ConfigException if the file has unknown settings or invalid values */
     static DeclaredChanges between(HoldfastClient client, ClusterFile file) {
         DeclaredChanges found = new DeclaredChanges(client);
-        file.topics().forEach(found::topic);
+        found.topics(file.topics());
         file.queueGroups()
                 .forEach(
                         (topic, groups) -> groups.forEach((name, settings) -> found.queueGroup(topic, name, settings)));
@@ -78,18 +84,43 @@ final class DeclaredChanges {
         return unchanged;
     }
 
-    private void topic(String name, ObjectNode settings) {
+    private void topics(Map<String, ObjectNode> declared) {
+        Map<String, TopicConfig> configs = new LinkedHashMap<>();
+        declared.forEach((name, settings) -> {
+            Topic present = topics.get(name);
+            TopicConfig before = present == null ? TopicConfig.builder().build() : present.config();
+            configs.put(name, ConfigText.merge(settings, before, "topic " + name));
+        });
+        for (Step step : SubjectMoves.between(
+                Maps.transformValues(topics, topic -> topic.config().subjects()),
+                Maps.transformValues(configs, TopicConfig::subjects))) {
+            String name = step.topic();
+            List<String> kept = step.kept();
+            if (kept == null) {
+                topic(name, Objects.requireNonNull(configs.get(name)), step.obstacle());
+            } else {
+                add(
+                        "reduce the subjects of topic " + name + " to " + kept + " while they move",
+                        () -> {},
+                        () -> client.topics().update(name, config -> config.subjects(kept)));
+            }
+        }
+    }
+
+    /** @param obstacle see {@link Step} */
+    private void topic(String name, TopicConfig config, @Nullable String obstacle) {
         String where = "topic " + name;
         Topic present = topics.get(name);
-        TopicConfig before = present == null ? TopicConfig.builder().build() : present.config();
-        TopicConfig config = ConfigText.merge(settings, before, where);
         if (present == null) {
-            add(
-                    "create " + where + text(config),
-                    () -> client.topics().validate(name, config),
-                    () -> client.topics().create(name, config));
-        } else {
             Runnable check = () -> {
+                checkNo(obstacle);
+                validate(name, config);
+            };
+            add("create " + where + text(config), check, () -> client.topics().create(name, config));
+        } else {
+            TopicConfig before = present.config();
+            Runnable check = () -> {
+                checkNo(obstacle);
                 if (config.partitions() < before.partitions()) {
                     throw new ImpossibleChangeException("the number of partitions of a topic can only grow");
                 }
@@ -98,6 +129,24 @@ final class DeclaredChanges {
                 }
             };
             update(where, before, config, check, () -> client.topics().update(name, config));
+        }
+    }
+
+    private static void checkNo(@Nullable String obstacle) {
+        if (obstacle != null) {
+            throw new ImpossibleChangeException(
+                    "choose other subjects, or remove them from topic '" + obstacle + "': it lists some of them");
+        }
+    }
+
+    private void validate(String name, TopicConfig config) {
+        try {
+            client.topics().validate(name, config);
+        } catch (HoldfastException e) {
+            // In a plan, the earlier changes that free these subjects are not made.
+            if (e.reason() != ErrorReason.SUBJECT_CLAIMED) {
+                throw e;
+            }
         }
     }
 

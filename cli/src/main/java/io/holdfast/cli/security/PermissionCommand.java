@@ -99,7 +99,8 @@ public final class PermissionCommand implements Runnable {
             permissions.add(new Permission(grantee, action, ResourceType.CLUSTER, ""));
         }
         if (permissions.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "name a TOPIC, or give --group, --producer, --subject or --cluster");
+            throw new ParameterException(
+                    spec.commandLine(), "name a TOPIC, or give --group, --producer, --subject or --cluster");
         }
         return permissions;
     }

@@ -80,6 +80,7 @@ public final class TopicMessages {
                         CommonMessages.ifSet(config.hasTimestampBeforeMax(), config.getTimestampBeforeMax()))
                 .timestampAfterMax(CommonMessages.ifSet(config.hasTimestampAfterMax(), config.getTimestampAfterMax()))
                 .kafkaSettings(config.getKafkaSettingsMap())
+                .subjects(config.getSubjectsList())
                 .build();
     }
 
@@ -109,7 +110,8 @@ public final class TopicMessages {
                 .setRejectWhenFull(config.rejectWhenFull())
                 .setPublishBytesPerSecond(config.publishBytesPerSecond())
                 .setStampAppendTime(config.stampAppendTime())
-                .putAllKafkaSettings(config.kafkaSettings());
+                .putAllKafkaSettings(config.kafkaSettings())
+                .addAllSubjects(config.subjects());
         if (config.partitioner() == Partitioner.KAFKA) {
             proto.setPartitioner(io.holdfast.v1.Partitioner.PARTITIONER_KAFKA);
         }

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.metadata;
 
-import java.util.function.BiConsumer;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.Subject;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.metadata;
 
-import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
@@ -10,6 +9,7 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.subject.Subject;
@@ -37,7 +37,8 @@ class SubjectHomesTest {
         apply(MetadataCommand.newBuilder()
                 .setRegisterNode(RegisterNodeCommand.newBuilder()
                         .setNode(NodeRow.newBuilder().setNodeId(1).setFeatureLevel(FeatureLevel.SECOND))));
-        apply(MetadataCommand.newBuilder().setRaiseFeatureLevel(RaiseFeatureLevelCommand.newBuilder().setLevel(FeatureLevel.SECOND)));
+        apply(MetadataCommand.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevelCommand.newBuilder().setLevel(FeatureLevel.SECOND)));
     }
 
     private MetadataReply create(String topic, String... filters) throws IOException {
@@ -76,7 +77,8 @@ class SubjectHomesTest {
         create("shop", "orders.>", "orders.eu.*");
         create(Topics.CONSUMER_GROUPS);
         apply(MetadataCommand.newBuilder()
-                .setCreateTopic(CreateTopicCommand.newBuilder().setName("shop.g.dlq").setDeadLettersOf(3)));
+                .setCreateTopic(
+                        CreateTopicCommand.newBuilder().setName("shop.g.dlq").setDeadLettersOf(3)));
 
         image = MetadataImage.of(image.toRow(index, 1, index)); // as after a restart
 
@@ -118,7 +120,9 @@ class SubjectHomesTest {
     void shouldLimitTheFiltersOfAllTopics() throws IOException {
         for (int topic = 0; topic < SubjectClaims.FILTERS_MAX / 100; topic++) {
             String prefix = "tenant." + topic + ".";
-            create("t" + topic, IntStream.range(0, 100).mapToObj(i -> prefix + i + ".>").toArray(String[]::new));
+            create(
+                    "t" + topic,
+                    IntStream.range(0, 100).mapToObj(i -> prefix + i + ".>").toArray(String[]::new));
         }
 
         assertThat(create("more", "more.>").getMessage()).contains("may have 10000 filters");

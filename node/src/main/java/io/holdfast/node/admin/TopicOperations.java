@@ -1,8 +1,8 @@
 package io.holdfast.node.admin;
 
-import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.metadata.TopicSplits;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.CreateTopicCommand;

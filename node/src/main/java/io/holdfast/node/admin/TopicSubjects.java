@@ -29,8 +29,8 @@ final class TopicSubjects {
                         + "' begins with a wildcard");
             }
             if (head.get(0).equals(Subject.INBOX) || head.get(0).startsWith("$")) {
-                throw Refusal.invalid("choose another filter than '" + filter + "': no topic stores subjects whose first token is "
-                        + Subject.INBOX + " or begins with $");
+                throw Refusal.invalid("choose another filter than '" + filter
+                        + "': no topic stores subjects whose first token is " + Subject.INBOX + " or begins with $");
             }
             if (!seen.add(filter)) {
                 throw Refusal.invalid("list the filter '" + filter + "' only once");

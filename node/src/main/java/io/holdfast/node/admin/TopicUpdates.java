@@ -1,10 +1,8 @@
 package io.holdfast.node.admin;
 
-import java.util.List;
-import io.holdfast.node.request.AccessControl;
-import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
@@ -13,12 +11,14 @@ import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.placement.TopicPlan;
+import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UpdateMask;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.UpdateTopicRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -92,7 +92,8 @@ final class TopicUpdates {
         }
         List<String> subjects = wanted.getSubjectsList();
         TopicSubjects.checkFilters(subjects, topic.getDeadLettersOf() != 0);
-        TopicSubjects.checkAccess(access, context, "UpdateTopic", topic.getConfig().getSubjectsList(), subjects);
+        TopicSubjects.checkAccess(
+                access, context, "UpdateTopic", topic.getConfig().getSubjectsList(), subjects);
         SubjectClaims.check(image, topic.getName(), subjects);
         return topic;
     }

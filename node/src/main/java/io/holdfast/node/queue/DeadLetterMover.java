@@ -1,7 +1,5 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.subject.RecordSubjects;
-import io.holdfast.subject.Subject;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -25,6 +23,8 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Sequence;
 import java.nio.ByteBuffer;

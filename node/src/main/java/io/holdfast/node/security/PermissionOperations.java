@@ -1,7 +1,5 @@
 package io.holdfast.node.security;
 
-import io.holdfast.node.request.SubjectNames;
-import java.util.Set;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.ChangePermissionsCommand;
@@ -15,6 +13,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CheckPermissionRequest;
 import io.holdfast.v1.CheckPermissionResponse;
@@ -28,13 +27,15 @@ import io.holdfast.v1.RevokePermissionsRequest;
 import io.holdfast.v1.RevokePermissionsResponse;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The operations of SecurityService about permissions. */
 final class PermissionOperations {
     private static final int RESOURCE_CHARACTERS_MAX = 300;
     private static final int PERMISSIONS_AT_ONCE_MAX = 1_000;
-    private static final Set<Action> ACTIONS_ON_SUBJECTS = Set.of(Action.ACTION_PUBLISH, Action.ACTION_CONSUME, Action.ACTION_CREATE);
+    private static final Set<Action> ACTIONS_ON_SUBJECTS =
+            Set.of(Action.ACTION_PUBLISH, Action.ACTION_CONSUME, Action.ACTION_CREATE);
 
     private final NodeContext node;
 
