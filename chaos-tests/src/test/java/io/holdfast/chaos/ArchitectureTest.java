@@ -35,12 +35,17 @@ class ArchitectureTest {
             "io.holdfast.v1",
             "io.holdfast.record",
             "io.holdfast.record.text",
+            "io.holdfast.subject",
             "io.holdfast.node.gateway",
+            "io.holdfast.node.router",
             "io.holdfast.node.config",
             "io.holdfast.consensus.FutureFailures",
             "io.holdfast.consensus.Refusal",
             "io.holdfast.consensus.Timer",
             "io.holdfast.consensus.metadata.FeatureLevel",
+            "io.holdfast.node.live.Backlog",
+            "io.holdfast.node.live.LiveMessage",
+            "io.holdfast.node.live.LiveReceiver",
             "io.holdfast.node.log.RecordConversion",
             "io.holdfast.node.peer.GrpcFutures",
             "io.holdfast.node.request.ApiService",
@@ -50,7 +55,8 @@ class ArchitectureTest {
             "io.holdfast.node.request.Operation",
             "io.holdfast.node.request.Principal",
             "io.holdfast.node.request.RepeatedTask",
-            "io.holdfast.node.request.RequestContext");
+            "io.holdfast.node.request.RequestContext",
+            "io.holdfast.node.request.SubjectNames");
 
     private static JavaClasses classes;
 

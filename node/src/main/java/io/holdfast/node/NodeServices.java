@@ -13,6 +13,7 @@ import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.RunningGateways;
 import io.holdfast.node.gateway.kafka.KafkaGateway;
+import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
@@ -24,12 +25,14 @@ import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.retention.Retention;
+import io.holdfast.node.router.Router;
 import io.holdfast.node.schedule.ScheduleServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
@@ -39,7 +42,9 @@ final class NodeServices {
             List.of(new Gateway.Registration(Setting.LISTEN_KAFKA_PORT, KafkaGateway::new));
 
     private final LogServices log;
+    private final Router router;
     private final RunningGateways gateways;
+    private final Duration shutdownTimeout;
 
     NodeServices(NodeFoundation base, NodeGroups groups, ClusterState state, Steps steps) throws IOException {
         NodeConfig config = base.config;
@@ -79,7 +84,10 @@ final class NodeServices {
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables));
         steps.started("compaction", new Compactor(state, config, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
-        GatewayContext gateway = new GatewayContext(node, operations, consumerGroups);
+        LiveBus bus = new LiveBus(config.live(), base.registry);
+        router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
+        shutdownTimeout = config.shutdownTimeout();
+        GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router);
         Logins logins = security.logins();
         gateways = steps.started(
                 "gateways",
@@ -92,9 +100,10 @@ final class NodeServices {
         }
     }
 
-    /** Refuses new writes from now on, so that clients send them to other nodes. */
+    /** Refuses new writes from now on, so that clients send them to other nodes. Stores the accepted messages of subjects first. */
     void drain() {
-        log.drain();
         gateways.drain();
+        router.drain(shutdownTimeout.dividedBy(2));
+        log.drain();
     }
 }

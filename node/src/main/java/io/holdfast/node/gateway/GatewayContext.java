@@ -4,6 +4,7 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.router.Router;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -21,8 +22,10 @@ public final class GatewayContext {
     private final GatewayQueues queues;
     private final GatewayUsers users;
     private final GatewaySettings settings;
+    private final Router router;
 
-    public GatewayContext(NodeContext node, GatewayOperations operations, ConsumerGroupServices consumerGroups) {
+    public GatewayContext(
+            NodeContext node, GatewayOperations operations, ConsumerGroupServices consumerGroups, Router router) {
         this.node = node;
         this.operations = operations;
         this.catalog = new Catalog(node);
@@ -32,6 +35,7 @@ public final class GatewayContext {
         this.queues = new GatewayQueues(node, operations);
         this.users = new GatewayUsers(node);
         this.settings = new GatewaySettings(node);
+        this.router = router;
     }
 
     /** The calls of the API. */
@@ -61,6 +65,11 @@ public final class GatewayContext {
 
     public GatewayQueues queues() {
         return queues;
+    }
+
+    /** Publishes to subjects, and subscribes to them. */
+    public Router subjects() {
+        return router;
     }
 
     public GatewayUsers users() {

@@ -35,7 +35,10 @@ public final class EmbeddedGateways {
             ClusterState state, GatewayOperations operations, ScheduledExecutorService threads) {
         AccessControl access = new AccessControl(state, false, new AuditLog(null));
         return new GatewayContext(
-                new NodeContext(null, state, null, access, null, null, null, null, threads, threads), operations, null);
+                new NodeContext(null, state, null, access, null, null, null, null, threads, threads),
+                operations,
+                null,
+                null);
     }
 
     /** A socket that shares no limit with others. */

@@ -1,0 +1,166 @@
+package io.holdfast.node.router;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LiveMessage.Origin;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.SubjectNames;
+import io.holdfast.node.router.Destinations.Destination;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.Header;
+import io.holdfast.v1.MessageResult;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.StoredAt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The messages of one session whose sender waits for the result. One thread at a time publishes. */
+final class AwaitedMessages {
+    private static final CompletableFuture<Void> AT_ONCE = CompletableFuture.completedFuture(null);
+
+    /** Only the fields of a message set them. */
+    private static final Set<String> OWN_HEADERS =
+            Set.of(HeaderNames.SUBJECT, HeaderNames.REPLY_TO, HeaderNames.DELIVER_AT_MS);
+
+    private final Router router;
+    private final RouterSession sender;
+    private final Destinations destinations;
+    private final SessionWrites writes;
+    private volatile CompletableFuture<?> lastBegun = AT_ONCE;
+
+    /** @param stored {@code api} as its home would store it */
+    private record Message(Subject subject, @Nullable Subject replyTo, Record api, LogRecord stored) {}
+
+    AwaitedMessages(Router router, RouterSession sender, Destinations destinations, SessionWrites writes) {
+        this.router = router;
+        this.sender = sender;
+        this.destinations = destinations;
+        this.writes = writes;
+    }
+
+    /** See {@link RouterSession#publishAwaited}. */
+    CompletableFuture<MessageResult> publish(RequestContext context, Record record) {
+        Message message;
+        CompletableFuture<Void> ready;
+        try {
+            message = parse(record);
+            ready = ready(context, message);
+        } catch (Refusal refusal) {
+            return CompletableFuture.completedFuture(refused(refusal));
+        }
+        CompletableFuture<CompletableFuture<MessageResult>> begun = lastBegun
+                .thenCompose(earlier -> ready)
+                .thenApply(ok -> begin(message))
+                .exceptionally(failure -> CompletableFuture.completedFuture(refused(failure)));
+        lastBegun = begun;
+        return begun.thenCompose(result -> result);
+    }
+
+    /** Completes when each message so far is delivered, refused, or on its way to its home. */
+    CompletableFuture<?> begun() {
+        return lastBegun;
+    }
+
+    private static Message parse(Record record) {
+        if (record.getSubject().isEmpty()) {
+            throw Refusal.invalid("set the subject of the message");
+        }
+        Record api = withoutOwnHeaders(record);
+        return new Message(
+                SubjectNames.subject(api.getSubject()),
+                api.getReplyTo().isEmpty() ? null : SubjectNames.subject(api.getReplyTo()),
+                api,
+                RecordConversion.toLog(api, System.currentTimeMillis()));
+    }
+
+    private static Record withoutOwnHeaders(Record record) {
+        if (record.getHeadersCount() == 0) {
+            return record;
+        }
+        Record.Builder rest = record.toBuilder().clearHeaders();
+        for (Header header : record.getHeadersList()) {
+            if (!OWN_HEADERS.contains(header.getName())) {
+                rest.addHeaders(header);
+            }
+        }
+        return rest.build();
+    }
+
+    /** Checks the message first, so that a refused one does not count for its user's limits. */
+    private CompletableFuture<Void> ready(RequestContext context, Message message) {
+        router.checkServing();
+        Destination destination = destinations.of(message.subject);
+        boolean hasHome = destination.home() != null;
+        int bytes = destination.checkSize(hasHome ? message.stored : RecordSubjects.without(message.stored));
+        CompletableFuture<Void> turn =
+                destination.limited() == null ? AT_ONCE : router.rates.admitMessage(context, bytes);
+        boolean isReply = message.subject.tokens().get(0).equals(Subject.INBOX);
+        return hasHome || isReply ? turn : turn.thenCompose(ok -> router.recentMetadata.ensure());
+    }
+
+    /** Decides again, because the metadata may have changed while the message waited. */
+    private CompletableFuture<MessageResult> begin(Message message) {
+        Destination destination = destinations.decide(message.subject);
+        TopicRow home = destination.home();
+        boolean isScheduled = message.api.hasDeliverAt();
+        if (home == null) {
+            if (isScheduled) {
+                throw Refusal.invalid("remove deliver_at, or list the subject in a topic: '" + message.subject
+                        + "' has no home that could keep the message");
+            }
+            deliver(message, null);
+            return CompletableFuture.completedFuture(MessageResult.getDefaultInstance());
+        }
+        CompletableFuture<MessageResult> answer = new CompletableFuture<>();
+        writes.add(home, message.subject, message.stored, isScheduled ? message.api : null, result -> {
+            // A repeated batch is a duplicate too, but of itself.
+            boolean isDuplicate = result.getDuplicate() && isKnownById(home, message.stored);
+            if (!result.hasError() && !isDuplicate && !isScheduled) {
+                deliver(message, home.getName());
+            }
+            answer.complete(result(home, result, isDuplicate));
+        });
+        return answer;
+    }
+
+    private static boolean isKnownById(TopicRow home, LogRecord record) {
+        return Durations.toMillis(home.getConfig().getDedupWindow()) > 0
+                && record.headers().stream().anyMatch(header -> header.name().equals(HeaderNames.MESSAGE_ID));
+    }
+
+    private void deliver(Message message, @Nullable String home) {
+        LogRecord record = RecordSubjects.without(message.stored);
+        router.bus.publish(new LiveMessage(message.subject, message.replyTo, record, home, Origin.PUBLISHER), sender);
+    }
+
+    private static MessageResult result(TopicRow home, PublishResult result, boolean isDuplicate) {
+        if (result.hasError()) {
+            return MessageResult.newBuilder().setError(result.getError()).build();
+        }
+        StoredAt.Builder place = StoredAt.newBuilder()
+                .setTopic(home.getName())
+                .setPartition(result.getPartition())
+                .setAppendTime(result.getAppendTime());
+        if (result.hasOffset()) {
+            place.setOffset(result.getOffset());
+        }
+        return MessageResult.newBuilder()
+                .setStored(place)
+                .setDuplicate(isDuplicate)
+                .setScheduleId(result.getScheduleId())
+                .build();
+    }
+
+    private static MessageResult refused(Throwable failure) {
+        return MessageResult.newBuilder().setError(Errors.item(failure)).build();
+    }
+}

@@ -1,0 +1,65 @@
+package io.holdfast.node.router;
+
+import io.holdfast.node.log.MessageLimits;
+import io.holdfast.record.RecordBatch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** The messages that wait for one partition, in order. Guarded by its {@link TopicWriter}. */
+final class PartitionLine {
+    private static final int BATCH_BYTES_MAX = 512 << 10;
+    /** Records and headers of a batch together: well below the limit for the lists of a forwarded request. */
+    private static final int ELEMENTS_MAX = 16_384;
+
+    final int partition;
+    private final Deque<Unstored> waiting = new ArrayDeque<>();
+    private int recordsMax = ELEMENTS_MAX;
+
+    PartitionLine(int partition) {
+        this.partition = partition;
+    }
+
+    void add(Unstored message) {
+        waiting.add(message);
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Takes at least one message. They are all scheduled, or none is: a full schedule must not refuse the others. */
+    List<Unstored> takeBatch(MessageLimits limits) {
+        List<Unstored> batch = new ArrayList<>();
+        long bytesLeft = Math.min(BATCH_BYTES_MAX, limits.batchBytes()) - RecordBatch.HEADER_BYTES;
+        int elementsLeft = ELEMENTS_MAX;
+        for (Unstored next = waiting.peek(); next != null && batch.size() < recordsMax; next = waiting.peek()) {
+            bytesLeft -= next.bytesInBatch();
+            elementsLeft -= 1 + next.record().headers().size();
+            if (!batch.isEmpty()
+                    && (bytesLeft < 0
+                            || elementsLeft < 0
+                            || next.isScheduled() != batch.get(0).isScheduled())) {
+                break;
+            }
+            batch.add(waiting.remove());
+        }
+        recordsMax = Math.min(ELEMENTS_MAX, 2 * recordsMax);
+        return batch;
+    }
+
+    List<Unstored> takeAll() {
+        List<Unstored> all = new ArrayList<>(waiting);
+        waiting.clear();
+        return all;
+    }
+
+    /** The messages come first again, in a batch of at most so many records. */
+    void putBack(List<Unstored> messages, int nextRecordsMax) {
+        for (int i = messages.size() - 1; i >= 0; i--) {
+            waiting.addFirst(messages.get(i));
+        }
+        recordsMax = nextRecordsMax;
+    }
+}

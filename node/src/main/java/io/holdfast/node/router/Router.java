@@ -1,0 +1,166 @@
+package io.holdfast.node.router;
+
+import com.codahale.metrics.Gauge;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.node.live.Backlog;
+import io.holdfast.node.live.LiveBus;
+import io.holdfast.node.log.LogServices;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.MetadataRefresh;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.security.UserRates;
+import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes each message to the home of its subject and to its live subscribers. All protocols publish and subscribe through its sessions, so
+ * they have the same permissions and limits. A node has one router. It stores nothing itself. Any thread.
+ */
+public final class Router implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+
+    /** Credentials expire without a change of the metadata, so sessions check them again in each period. */
+    private static final long PERIOD_MS = 5_000;
+
+    final NodeContext node;
+    final LiveBus bus;
+    final UserRates rates;
+    final Timer timer;
+    final RouterMetrics metrics;
+    final HomeWriter writer;
+    final RecentMetadata recentMetadata;
+
+    private final LogFeed feed;
+    /** The sessions that have subscribed, if permissions are checked. */
+    private final Set<SessionSubscriptions> guarded = ConcurrentHashMap.newKeySet();
+
+    private final AtomicInteger period = new AtomicInteger();
+    private final RepeatedTask periods;
+    private final Runnable watcher = this::checkIfUsersChanged;
+    private volatile Object checkedUsers;
+    private volatile boolean isDraining;
+
+    public Router(NodeContext node, LiveBus bus, UserRates rates, LogServices log) {
+        this(
+                node,
+                bus,
+                rates,
+                HomeLog.of(node, log),
+                new MetadataRefresh(node.state(), node.metadata(), node.executor())::refreshed);
+    }
+
+    /** @param refresh makes the node's metadata current */
+    Router(NodeContext node, LiveBus bus, UserRates rates, HomeLog log, Supplier<CompletableFuture<Void>> refresh) {
+        ClusterState state = node.state();
+        this.node = node;
+        this.bus = bus;
+        this.rates = rates;
+        timer = Timer.of(node.timer(), node.executor());
+        metrics = new RouterMetrics(node.metrics().registry());
+        writer = new HomeWriter(new TopicWriter.Resources(
+                id -> state.image().topic(id),
+                new BatchSender(log, timer),
+                node.config().limits(),
+                node.executor(),
+                timer));
+        node.metrics().registry().register("holdfast.router.unstored.bytes", (Gauge<Long>) writer::bytes);
+        recentMetadata = new RecentMetadata(refresh, timer::nanoTime);
+        feed = new LogFeed(state, bus, metrics, node.executor(), timer::nanoTime);
+        checkedUsers = state.image().users();
+        state.watch(watcher);
+        periods = new RepeatedTask(this::nextPeriod, PERIOD_MS, node.executor(), node.timer());
+    }
+
+    /**
+     * Opens the session of a connection or call. Its owner must close it.
+     *
+     * @param contexts the context of a request that the client makes now; called on any thread. The user must stay the same
+     */
+    public RouterSession open(Supplier<RequestContext> contexts, RouterSession.Listener listener) {
+        return new RouterSession(this, contexts, listener);
+    }
+
+    /** See {@link LiveBus#openBacklog}. */
+    public Backlog openBacklog(Runnable discard) {
+        return bus.openBacklog(discard);
+    }
+
+    /** The largest message without a home, as {@link io.holdfast.record.LogRecord#sizeInBytes} counts. A home has its own limit. */
+    public int messageBytesMax() {
+        return node.config().limits().recordBytesMax();
+    }
+
+    int period() {
+        return period.get();
+    }
+
+    void nextPeriod() {
+        period.incrementAndGet();
+        writer.forgetDeletedTopics();
+        feed.forgetRemovedReplicas();
+        guarded.forEach(SessionSubscriptions::checkAgain);
+    }
+
+    private void checkIfUsersChanged() {
+        Object users = node.state().image().users();
+        if (checkedUsers != users) {
+            checkedUsers = users;
+            node.executor().execute(() -> guarded.forEach(SessionSubscriptions::checkAgain));
+        }
+    }
+
+    void guard(SessionSubscriptions subscriptions) {
+        guarded.add(subscriptions);
+    }
+
+    void forget(SessionSubscriptions subscriptions) {
+        guarded.remove(subscriptions);
+    }
+
+    /** @throws Refusal if the node stops */
+    void checkServing() {
+        if (isDraining) {
+            throw stopping();
+        }
+    }
+
+    static Refusal stopping() {
+        return Refusal.later(
+                ErrorReason.ERROR_REASON_UNAVAILABLE, "use another node: this one is stopping", Duration.ofMillis(100));
+    }
+
+    /**
+     * Refuses new subscriptions, awaited messages, and messages with a home. Blocks until the earlier messages are stored, for at most
+     * {@code timeout}. The node must still accept writes meanwhile.
+     */
+    public void drain(Duration timeout) {
+        isDraining = true;
+        try {
+            writer.drain().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("{} bytes of messages are not stored in their homes yet, while this node stops", writer.bytes());
+        }
+    }
+
+    @Override
+    public void close() {
+        periods.close();
+        node.state().unwatch(watcher);
+        feed.close();
+    }
+}

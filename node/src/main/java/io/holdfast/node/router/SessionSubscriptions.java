@@ -1,0 +1,119 @@
+package io.holdfast.node.router;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.live.LiveReceiver;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.ErrorReason;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of one session. It ends those whose permission or login is gone. Any thread. */
+final class SessionSubscriptions {
+    private final Router router;
+    private final SessionAccess access;
+    /** Guarded by this object, like all that follows. */
+    private final Set<RouterSubscription> open = new HashSet<>();
+
+    private boolean isClosed;
+    /** The users as of the last check of all subscriptions. */
+    private @Nullable Object checkedUsers;
+
+    SessionSubscriptions(Router router, SessionAccess access) {
+        this.router = router;
+        this.access = access;
+    }
+
+    /** See {@link RouterSession#subscribe}. */
+    RouterSubscription add(
+            SubjectFilter filter,
+            @Nullable String group,
+            boolean wantsLogs,
+            LiveReceiver receiver,
+            Consumer<Refusal> onEnded) {
+        Object users = users();
+        access.checkSubscribe(filter);
+        GuardedReceiver guarded =
+                router.node.access().isEnforced() ? new GuardedReceiver(receiver, router.rates) : null;
+        if (guarded != null) {
+            guarded.update(access, filter);
+        }
+        checkRoom();
+        RouterSubscription subscription = new RouterSubscription(
+                this,
+                router.bus.subscribe(filter, group, wantsLogs, guarded == null ? receiver : guarded),
+                guarded,
+                onEnded);
+        if (!register(subscription, guarded != null)) {
+            subscription.close();
+        } else if (guarded != null && users != users()) {
+            // The check after that change may have missed the subscription.
+            router.node.executor().execute(() -> check(subscription));
+        }
+        return subscription;
+    }
+
+    private Object users() {
+        return router.node.state().image().users();
+    }
+
+    private synchronized void checkRoom() {
+        int max = router.node.config().limits().subscriptionsMax();
+        if (open.size() >= max) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                    "end other subscriptions, or raise limits.subscriptions: this connection has " + max);
+        }
+    }
+
+    /** Returns false if the session is closed. */
+    private synchronized boolean register(RouterSubscription subscription, boolean isGuarded) {
+        if (!isClosed) {
+            open.add(subscription);
+            if (isGuarded) {
+                router.guard(this);
+            }
+        }
+        return !isClosed;
+    }
+
+    /** Returns false if it had ended before. */
+    synchronized boolean remove(RouterSubscription subscription) {
+        return open.remove(subscription);
+    }
+
+    void checkAgain() {
+        boolean isProven = access.isProven();
+        List<RouterSubscription> all;
+        synchronized (this) {
+            Object users = users();
+            if (isProven && users == checkedUsers) {
+                return;
+            }
+            checkedUsers = users;
+            all = List.copyOf(open);
+        }
+        all.forEach(this::check);
+    }
+
+    private void check(RouterSubscription subscription) {
+        try {
+            access.checkSubscribe(subscription.filter());
+            subscription.update(access);
+        } catch (Refusal refusal) {
+            subscription.end(refusal);
+        }
+    }
+
+    void close() {
+        List<RouterSubscription> all;
+        synchronized (this) {
+            isClosed = true;
+            router.forget(this);
+            all = List.copyOf(open);
+        }
+        all.forEach(RouterSubscription::close);
+    }
+}

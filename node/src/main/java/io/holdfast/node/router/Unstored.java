@@ -1,0 +1,38 @@
+package io.holdfast.node.router;
+
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message on its way to its home.
+ *
+ * @param record as it is stored, with the headers of its subjects
+ * @param scheduled the request's record if it has a due time, which a header alone does not give it
+ * @param onResult called once, with the place or the error
+ */
+record Unstored(Subject subject, LogRecord record, @Nullable Record scheduled, Consumer<PublishResult> onResult) {
+    /** What chooses the partition. */
+    byte[] key() {
+        byte[] key = record.key();
+        return key == null ? subject.toString().getBytes(StandardCharsets.UTF_8) : key;
+    }
+
+    int bytesInBatch() {
+        return RecordBatchBuilder.sizeInBytesMax(record);
+    }
+
+    boolean isScheduled() {
+        return scheduled != null;
+    }
+
+    Record toApi() {
+        return scheduled == null ? RecordConversion.toApi(record) : scheduled;
+    }
+}
