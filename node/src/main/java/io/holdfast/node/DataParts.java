@@ -13,6 +13,8 @@ final class DataParts {
     static final String RAFT = "raft";
     static final String JOURNAL = "journal";
     static final String PARTITIONS = "partitions";
+    /** The index of subjects. It checks itself against the logs, so it needs no owner. */
+    static final String SUBJECTS = "subjects";
 
     private DataParts() {}
 

@@ -15,6 +15,7 @@ import io.holdfast.node.gateway.RunningGateways;
 import io.holdfast.node.gateway.kafka.KafkaGateway;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.log.LogServices;
+import io.holdfast.node.log.SubjectIndexer;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
 import io.holdfast.node.monitor.MonitorServices;
@@ -83,6 +84,9 @@ final class NodeServices {
         steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables));
         steps.started("compaction", new Compactor(state, config, base.registry));
+        steps.started(
+                "index of subjects",
+                new SubjectIndexer(state, base.data.resolve(DataParts.SUBJECTS), base.disk::isNearlyFull, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
         LiveBus bus = new LiveBus(config.live(), base.registry);
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));

@@ -114,7 +114,7 @@ public final class ReplicaLog implements ReadableLog {
     public record Checked(int bytes, long nextOffset) {}
 
     /** Like {@link #read}, but does not count as use, and returns an empty slice for offsets that do not exist. */
-    LogSlice look(long offset, long untilOffset, int bytesMax) throws IOException {
+    public LogSlice look(long offset, long untilOffset, int bytesMax) throws IOException {
         try {
             return slice(offset, untilOffset, bytesMax, ReadMemory.FRESH);
         } catch (DamagedLogException e) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 final class BoundedReads {
     private static final int SLICE_BYTES = 256 << 10;
     /** The work of decoding a record, besides its bytes. */
-    private static final int RECORD_WORK = 256;
+    static final int RECORD_WORK = 256;
     /** The work of skipping a record in a batch. */
     private static final int SKIP_WORK = 16;
     /** The work of finding a batch. */
@@ -41,19 +41,56 @@ final class BoundedReads {
         long at = from;
         stoppedAt = until;
         do {
-            LogSlice slice = slice(at, until, SLICE_BYTES);
+            LogSlice slice;
+            try {
+                slice = slice(at, until, SLICE_BYTES);
+            } catch (Refusal e) {
+                return progress(from, at, e);
+            }
             for (LogSlice.Part part : slice.parts()) {
-                decode(part, offset -> offset >= from && offset < stoppedAt, found -> {
-                    if (!receiver.test(found)) {
-                        stoppedAt = found.offset() + 1;
-                    }
-                });
+                decode(part, offset -> offset >= from && offset < stoppedAt, found -> pass(found, receiver));
                 if (stoppedAt < until || isSpent()) {
                     return Math.min(stoppedAt, part.entry().nextOffset());
                 }
             }
             at = Math.max(at, Math.min(until, slice.nextOffset()));
         } while (at < until);
+        return at;
+    }
+
+    /** Like {@link #scan}, but reads only the planned offsets. Continues with a scan where the index ends. */
+    long follow(ReadPlan plan, long from, long until, Predicate<FoundRecord> receiver) {
+        long end = Math.min(until, plan.until());
+        long at = Math.min(end, plan.next(from));
+        stoppedAt = Long.MAX_VALUE;
+        try {
+            while (at < end && !isSpent()) {
+                long next = batchAt(
+                        at,
+                        offset -> offset >= from && offset < Math.min(end, stoppedAt) && plan.next(offset) == offset,
+                        found -> pass(found, receiver));
+                if (stoppedAt <= end) {
+                    return stoppedAt;
+                }
+                at = Math.min(end, plan.next(next));
+            }
+            return plan.isLast() && at < until && !isSpent() ? scan(at, until, receiver) : at;
+        } catch (Refusal e) {
+            return progress(from, at, e);
+        }
+    }
+
+    private void pass(FoundRecord found, Predicate<FoundRecord> receiver) {
+        if (!receiver.test(found)) {
+            stoppedAt = found.offset() + 1;
+        }
+    }
+
+    /** A reader gets the records before a failure. Its next call meets the failure. */
+    private static long progress(long from, long at, Refusal failure) {
+        if (at == from) {
+            throw failure;
+        }
         return at;
     }
 

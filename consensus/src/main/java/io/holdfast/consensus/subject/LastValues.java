@@ -6,6 +6,8 @@ import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.subject.SubjectKeys;
 import io.holdfast.v1.ErrorReason;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -49,12 +51,15 @@ public final class LastValues {
     private final Position from;
     private final int recordsMax;
     private final long bytesMax;
-    /** The last offset of the first subjects: one more than the page takes. */
+    private final boolean getsIndex;
+    /** The last offset of each subject of the page. */
     private final NavigableMap<byte[], Long> last = new TreeMap<>(Arrays::compareUnsigned);
     /** Records of later subjects of the page, from the batches that were read so far. */
     private final Map<Long, FoundRecord> ahead = new HashMap<>();
 
     private long aheadBytes;
+    /** Subjects from this key on belong to later pages. */
+    private byte @Nullable [] cut;
 
     LastValues(
             ReadableLog log,
@@ -62,18 +67,31 @@ public final class LastValues {
             SubjectSelection selection,
             Position from,
             int recordsMax,
-            long bytesMax) {
+            long bytesMax,
+            boolean getsIndex) {
         this.log = log;
         this.limits = limits;
         this.selection = selection;
         this.from = from;
         this.recordsMax = recordsMax;
         this.bytesMax = bytesMax;
+        this.getsIndex = getsIndex;
     }
 
-    Page page() {
+    Page byScan() {
         scanBackTo(0);
-        return fetch();
+        return fetch(0, (key, removed) -> -1);
+    }
+
+    /** Scans only the records that are not indexed yet. */
+    Page byIndex(IndexView index) throws IOException {
+        if (index.coverage().from() > log.startOffset()) {
+            return byScan();
+        }
+        long indexedUntil = Math.min(from.asOf(), index.coverage().until());
+        scanBackTo(indexedUntil);
+        walk(index, indexedUntil);
+        return fetch(indexedUntil, index::lastBefore);
     }
 
     /** Scans from the end, in growing windows, so that exact filters find recent records in a log of any length. */
@@ -81,6 +99,10 @@ public final class LastValues {
         BoundedReads reads = new BoundedReads(log, limits.lastValuesScanWork());
         boolean isExact = selection.filters().stream().allMatch(SubjectFilter::isExact);
         long subjectsMax = isExact ? Set.copyOf(selection.filters()).size() : Long.MAX_VALUE;
+        long offsets = from.asOf() - Math.max(floor, log.startOffset());
+        if (getsIndex && !isExact && offsets > limits.lastValuesScanWork() / BoundedReads.RECORD_WORK) {
+            throw tooLong();
+        }
         Set<Subject> seen = new HashSet<>();
         long end = from.asOf();
         for (long window = FIRST_WINDOW; seen.size() < subjectsMax; window *= 2) {
@@ -96,8 +118,7 @@ public final class LastValues {
     private void scan(BoundedReads reads, long begin, long end, @Nullable Set<Subject> seen) {
         for (long at = begin; at < end; ) {
             if (reads.isSpent()) {
-                throw Refusal.invalid("list subjects in the topic '" + selection.topic() + "', so that it gets an"
-                        + " index: the partition has too many records to find last values without one");
+                throw tooLong();
             }
             try {
                 at = reads.scan(at, end, found -> {
@@ -117,32 +138,83 @@ public final class LastValues {
         }
     }
 
-    private void offer(byte[] key, long offset) {
-        if (Arrays.compareUnsigned(key, from.key()) >= 0) {
-            last.merge(key, offset, Math::max);
-            if (last.size() > recordsMax + 1) {
-                last.pollLastEntry();
+    private Refusal tooLong() {
+        return getsIndex
+                ? Refusal.later(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "try again later: the node still indexes the subjects of the partition",
+                        Duration.ofSeconds(1))
+                : Refusal.invalid("list subjects in the topic '" + selection.topic() + "', so that it gets an index:"
+                        + " the partition has too many records to find last values without one");
+    }
+
+    private void walk(IndexView index, long indexedUntil) throws IOException {
+        IndexView.Walk walk = index.new Walk(selection.filters(), from.key());
+        long start = log.startOffset();
+        for (byte[] rest = walk.rest(); rest != null && isBeforeCut(rest); rest = walk.rest()) {
+            if (index.steps() >= limits.steps()) {
+                cut = rest;
+                last.tailMap(rest).clear();
+                return;
+            }
+            byte[] key = walk.step();
+            if (key != null && !last.containsKey(key)) {
+                long below = Arrays.equals(key, from.key()) ? from.below() : from.asOf();
+                long offset = index.lastBefore(key, Math.min(indexedUntil, below));
+                if (offset >= start) {
+                    offer(key, offset);
+                }
             }
         }
     }
 
-    private Page fetch() {
+    private void offer(byte[] key, long offset) {
+        if (Arrays.compareUnsigned(key, from.key()) >= 0 && isBeforeCut(key)) {
+            last.merge(key, offset, Math::max);
+            if (last.size() > recordsMax) {
+                cut = last.lastKey();
+                last.remove(cut);
+            }
+        }
+    }
+
+    private boolean isBeforeCut(byte[] key) {
+        return cut == null || Arrays.compareUnsigned(key, cut) < 0;
+    }
+
+    /** Finds the record before one that was removed. */
+    private interface Earlier<E extends Exception> {
+        /** Its offset; -1 if there is none. */
+        long offset(byte[] key, long removed) throws E;
+    }
+
+    private <E extends Exception> Page fetch(long indexedUntil, Earlier<E> earlier) throws E {
         BoundedReads reads = new BoundedReads(log, limits.readWork());
         Set<Long> wanted = new HashSet<>(last.values());
         List<FoundRecord> records = new ArrayList<>();
         long bytes = 0;
         for (Map.Entry<byte[], Long> subject : last.entrySet()) {
-            long offset = subject.getValue();
-            boolean isFull = records.size() == recordsMax || (reads.isSpent() && !ahead.containsKey(offset));
-            FoundRecord found = isFull ? null : record(reads, offset, wanted);
-            if (found == null || (!records.isEmpty() && bytes + bytes(found) > bytesMax)) {
-                // Also if the record was removed since the scan: the next page finds the one before it.
-                return new Page(records, new Position(from.asOf(), subject.getKey(), from.asOf()));
+            byte[] key = subject.getKey();
+            for (long offset = subject.getValue(); offset >= log.startOffset(); offset = earlier.offset(key, offset)) {
+                Page endsHere = new Page(records, new Position(from.asOf(), key, offset + 1));
+                if (reads.isSpent() && !ahead.containsKey(offset)) {
+                    return endsHere;
+                }
+                FoundRecord found = record(reads, offset, wanted);
+                if (found != null) {
+                    bytes += bytes(found);
+                    if (bytes > bytesMax && !records.isEmpty()) {
+                        return endsHere;
+                    }
+                    records.add(found);
+                    break;
+                }
+                if (offset >= indexedUntil) {
+                    return endsHere; // removed since the scan: the scan of the next page finds the record before it
+                }
             }
-            records.add(found);
-            bytes += bytes(found);
         }
-        return new Page(records, null);
+        return new Page(records, cut == null ? null : new Position(from.asOf(), cut, from.asOf()));
     }
 
     /** Null if the record was removed. */

@@ -6,6 +6,7 @@ import io.holdfast.consensus.subject.FoundRecord;
 import io.holdfast.consensus.subject.LastValues;
 import io.holdfast.consensus.subject.LastValues.Position;
 import io.holdfast.consensus.subject.SubjectSelection;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
@@ -65,12 +66,14 @@ final class LastValueReads {
             SubjectSelection selection,
             Position from) {
         int recordsMax = Page.size(Math.max(0, request.getPageSize()));
+        TopicRow topic = node.state().image().topic(group.topicId());
         LastValues.Page page = replica.subjects()
                 .lastValues(
                         selection,
                         from,
                         recordsMax,
-                        Reads.bytesMax(node.config().limits()));
+                        Reads.bytesMax(node.config().limits()),
+                        topic != null && topic.getConfig().getSubjectsCount() > 0);
         ReadLastValuesResponse.Builder response =
                 ReadLastValuesResponse.newBuilder().setNextOffset(from.asOf());
         for (FoundRecord found : page.records()) {
