@@ -115,6 +115,13 @@ final class ConsumeCommand implements Callable<Integer> {
     @Nullable
     String consumerGroup;
 
+    @Option(
+            names = "--subjects",
+            split = ",",
+            paramLabel = "FILTER",
+            description = "Print only the records whose subject matches one of these filters, such as 'orders.eu.>'.")
+    List<String> subjects = new ArrayList<>();
+
     @Option(names = "--any-replica", description = "Read from any replica, even if it is behind the leader.")
     boolean anyReplica;
 
@@ -124,6 +131,11 @@ final class ConsumeCommand implements Callable<Integer> {
             if (group != null || partition != null || until != null) {
                 throw new ParameterException(
                         spec.commandLine(), "--group cannot be combined with --queue, --partition or --until");
+            }
+            if (!subjects.isEmpty()) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "use --subjects with --queue, or without a group: a consumer group reads all records");
             }
             return asOwner(consumerGroup);
         }
@@ -143,6 +155,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 .from(from)
                 .until(until)
                 .follow(follow)
+                .subjects(subjects)
                 .mode(readMode())
                 .build();
         try (HoldfastClient client = connect.connect()) {

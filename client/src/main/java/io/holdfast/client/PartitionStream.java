@@ -7,7 +7,12 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.client.grpc.GrpcErrors;
+import io.holdfast.client.grpc.RecordMessages;
 import io.holdfast.record.InvalidBatchException;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.ReadFormat;
 import io.holdfast.v1.ReadRequest;
@@ -32,6 +37,7 @@ final class PartitionStream {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
     private final ReaderSettings settings;
+    private final List<SubjectFilter> filters;
     private final TopicPartition partition;
     private final Connections connections;
     private final RoutingCache routes;
@@ -62,6 +68,7 @@ final class PartitionStream {
             ScheduledExecutorService timer,
             Sink sink) {
         this.settings = settings;
+        this.filters = settings.subjects().stream().map(SubjectFilter::parse).toList();
         this.partition = partition;
         this.untilOffset = untilOffset;
         this.connections = connections;
@@ -115,7 +122,8 @@ final class PartitionStream {
                 .setPartition(CommonMessages.toProto(partition))
                 .setStart(CommonMessages.toProto(next))
                 .setConsistency(CommonMessages.toProto(settings.mode()))
-                .setFormat(ReadFormat.READ_FORMAT_BATCHES);
+                .addAllSubjects(settings.subjects())
+                .setFormat(filters.isEmpty() ? ReadFormat.READ_FORMAT_BATCHES : ReadFormat.READ_FORMAT_RECORDS);
         if (untilOffset != Long.MAX_VALUE) {
             open.setUntilOffset(untilOffset);
         }
@@ -193,6 +201,34 @@ final class PartitionStream {
         }
         heardNanos = System.nanoTime();
         attempts = 0;
+        if (filters.isEmpty()) {
+            takeBatches(response);
+        } else {
+            takeMatches(response);
+        }
+    }
+
+    private void takeMatches(ReadResponse response) {
+        List<ReceivedRecord> records = response.getRecordsList().stream()
+                .map(stored -> RecordMessages.fromProto(partition.topic(), partition.topicId(), stored))
+                .filter(this::matches)
+                .toList();
+        if (response.getNextOffset() > position) {
+            damaged.clear();
+        }
+        position = response.getNextOffset();
+        next = Position.offset(position);
+        int sent = response.getRecordsCount();
+        sink.offer(ahead.addRecords(records, sent == 0 ? 0 : response.getSerializedSize(), sent, position));
+    }
+
+    /** A node of a version without subjects sends all records. */
+    private boolean matches(ReceivedRecord record) {
+        Subject subject = RecordSubjects.of(new LogRecord(0, null, null, record.headers()), partition.topic());
+        return subject != null && filters.stream().anyMatch(filter -> filter.matches(subject));
+    }
+
+    private void takeBatches(ReadResponse response) {
         // The first batch of a stream may start before the requested offset.
         long asked = next instanceof Position.Offset start ? start.offset() : 0;
         long first = position >= 0 ? position : Math.max(asked, response.getLogStartOffset());
@@ -200,7 +236,7 @@ final class PartitionStream {
         try {
             batches = FetchedBatch.of(response, partition, first, untilOffset);
         } catch (InvalidBatchException e) {
-            end(from, HoldfastException.notApplied(ErrorReason.INVALID_BATCH, "a batch is damaged: " + e.getMessage()));
+            end(generation, HoldfastException.notApplied(ErrorReason.INVALID_BATCH, "a batch is damaged: " + e.getMessage()));
             return;
         }
         if (!batches.isEmpty()) {

@@ -67,6 +67,12 @@ final class ReadAhead {
         return chunks;
     }
 
+    /** Adds a response with plain records. */
+    Chunk addRecords(List<ReceivedRecord> records, long bytes, int recordsSent, long next) {
+        sentBytes += bytes;
+        return Chunk.decoded(stream, next, new Chunk.Cost(bytes, recordsSent, 0), records);
+    }
+
     /** The last chunk of a response has the credit of the whole response. */
     private static Chunk.Cost cost(boolean isLast, long bytes, long offsets, long decoded) {
         return new Chunk.Cost(isLast ? bytes : 0, isLast ? offsets : 0, decoded);

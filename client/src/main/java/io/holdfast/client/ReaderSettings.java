@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.subject.SubjectFilter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param follow whether to wait for new records at the end of the log, until the reader is closed or reaches {@code until}
  * @param node read only from the node at this address; null to choose the node automatically
  * @param bytesAheadMax bytes to fetch in advance for each partition
+ * @param subjects read only the records whose subject matches one of these filters, such as {@code orders.eu.>}; at most 100. Empty: all
  */
 public record ReaderSettings(
         String topic,
@@ -19,7 +22,27 @@ public record ReaderSettings(
         boolean follow,
         ReadMode mode,
         @Nullable String node,
-        int bytesAheadMax) {
+        int bytesAheadMax,
+        List<String> subjects) {
+
+    /** @throws IllegalArgumentException if a filter is invalid */
+    public ReaderSettings {
+        subjects = List.copyOf(subjects);
+        subjects.forEach(SubjectFilter::parse);
+    }
+
+    /** Reads the records of all subjects. */
+    public ReaderSettings(
+            String topic,
+            @Nullable Integer partition,
+            Position from,
+            @Nullable Position until,
+            boolean follow,
+            ReadMode mode,
+            @Nullable String node,
+            int bytesAheadMax) {
+        this(topic, partition, from, until, follow, mode, node, bytesAheadMax, List.of());
+    }
 
     /** All partitions, from the earliest record to the end. */
     public static ReaderSettings of(String topic) {
@@ -41,6 +64,7 @@ public record ReaderSettings(
         builder.mode = mode;
         builder.node = node;
         builder.bytesAheadMax = bytesAheadMax;
+        builder.subjects = subjects;
         return builder;
     }
 
@@ -54,6 +78,7 @@ public record ReaderSettings(
         private ReadMode mode = ReadMode.leader();
         private @Nullable String node;
         private int bytesAheadMax = 2 << 20;
+        private List<String> subjects = List.of();
 
         private Builder(String topic) {
             this.topic = topic;
@@ -94,8 +119,17 @@ public record ReaderSettings(
             return this;
         }
 
+        public Builder subjects(List<String> subjects) {
+            this.subjects = subjects;
+            return this;
+        }
+
+        public Builder subjects(String... subjects) {
+            return subjects(List.of(subjects));
+        }
+
         public ReaderSettings build() {
-            return new ReaderSettings(topic, partition, from, until, follow, mode, node, bytesAheadMax);
+            return new ReaderSettings(topic, partition, from, until, follow, mode, node, bytesAheadMax, subjects);
         }
     }
 }

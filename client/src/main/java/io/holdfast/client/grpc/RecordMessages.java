@@ -27,10 +27,14 @@ public final class RecordMessages {
 
     /** A record of the topic that has this name now. */
     public static ReceivedRecord fromProto(String topic, StoredRecord stored) {
+        return fromProto(topic, 0, stored);
+    }
+
+    public static ReceivedRecord fromProto(String topic, long topicId, StoredRecord stored) {
         Record record = stored.getRecord();
         return new ReceivedRecord(
                 topic,
-                0,
+                topicId,
                 stored.getPartition(),
                 stored.getOffset(),
                 millis(record.getEventTime()),

@@ -4,9 +4,11 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.internal.v1.ProducerBatch;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.ApiService;
@@ -143,12 +145,25 @@ public final class LogOperations {
                 group,
                 () -> reads.read(group, request, context.deadlineNanos()),
                 leader -> LogServiceGrpc.newFutureStub(leader).read(request));
-        return intact.orElsewhere(
+        CompletableFuture<ReadResponse> answer = intact.orElsewhere(
                 read,
                 context,
                 group,
                 (to, consistency) -> LogServiceGrpc.newFutureStub(to)
                         .read(request.toBuilder().setConsistency(consistency).build()));
+        return request.getSubjectsCount() == 0 || node.state().image().supports(FeatureLevel.SECOND)
+                ? answer
+                : answer.thenApply(all -> matching(all, reads.selection(group, request.getSubjectsList())));
+    }
+
+    /** A node of a version without subjects ignores the filters of a forwarded read. */
+    private static ReadResponse matching(ReadResponse all, SubjectSelection selection) {
+        return all.toBuilder()
+                .clearRecords()
+                .addAllRecords(all.getRecordsList().stream()
+                        .filter(stored -> selection.matches(RecordConversion.ofStored(stored.getRecord())))
+                        .toList())
+                .build();
     }
 
     private CompletableFuture<ReadLastValuesResponse> readLastValues(
