@@ -224,7 +224,7 @@ final class PartitionStream {
 
     /** A node of a version without subjects sends all records. */
     private boolean matches(ReceivedRecord record) {
-        Subject subject = RecordSubjects.of(new LogRecord(0, null, null, record.headers()), partition.topic());
+        Subject subject = RecordSubjects.of(new LogRecord(0, null, null, record.headers()), record.topic());
         return subject != null && filters.stream().anyMatch(filter -> filter.matches(subject));
     }
 
@@ -236,7 +236,9 @@ final class PartitionStream {
         try {
             batches = FetchedBatch.of(response, partition, first, untilOffset);
         } catch (InvalidBatchException e) {
-            end(generation, HoldfastException.notApplied(ErrorReason.INVALID_BATCH, "a batch is damaged: " + e.getMessage()));
+            end(
+                    generation,
+                    HoldfastException.notApplied(ErrorReason.INVALID_BATCH, "a batch is damaged: " + e.getMessage()));
             return;
         }
         if (!batches.isEmpty()) {

@@ -86,7 +86,8 @@ final class NodeServices {
         steps.started("compaction", new Compactor(state, config, base.registry));
         steps.started(
                 "index of subjects",
-                new SubjectIndexer(state, base.data.resolve(DataParts.SUBJECTS), base.disk::isNearlyFull, base.registry));
+                new SubjectIndexer(
+                        state, base.data.resolve(DataParts.SUBJECTS), base.disk::isNearlyFull, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
         LiveBus bus = new LiveBus(config.live(), base.registry);
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));

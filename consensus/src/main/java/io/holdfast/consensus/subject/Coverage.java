@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
  * @param batchBytes of all batches that were indexed
  * @param lastOffset of the last indexed record; -1 if there is none. With its append time, it identifies the log
  */
-record Coverage(byte generation, long oldest, long from, long until, long batchBytes, long lastOffset, long lastAppendMs) {
+record Coverage(
+        byte generation, long oldest, long from, long until, long batchBytes, long lastOffset, long lastAppendMs) {
     static Coverage empty(int generation, long start) {
         return new Coverage((byte) generation, start, start, start, 0, -1, 0);
     }

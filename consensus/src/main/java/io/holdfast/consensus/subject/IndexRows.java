@@ -75,8 +75,7 @@ final class IndexRows {
                 out.writeUInt64NoTag(offsets.get(i) - offsets.get(i - 1));
             }
             update.put(
-                    chunkKey(prefix, subject, offsets.get(last)),
-                    Arrays.copyOf(distances, out.getTotalBytesWritten()));
+                    chunkKey(prefix, subject, offsets.get(last)), Arrays.copyOf(distances, out.getTotalBytesWritten()));
         }
     }
 

@@ -86,7 +86,8 @@ record ReadPlan(long from, long until, long @Nullable [] offsets, boolean isLast
                 heads.add(head);
             }
         }
-        long until = heads.isEmpty() ? index.coverage().until() : heads.element().offset();
+        long until =
+                heads.isEmpty() ? index.coverage().until() : heads.element().offset();
         boolean isDense = (long) count * limits.recordsPerStep() > until - from;
         return new ReadPlan(from, until, isDense ? null : offsets.build().toArray(), heads.isEmpty());
     }

@@ -88,7 +88,8 @@ public final class ReplicaSubjects implements ReplicaComponent {
      */
     public LastValues.Page lastValues(
             SubjectSelection selection, LastValues.Position from, int recordsMax, long bytesMax, boolean getsIndex) {
-        Supplier<LastValues> search = () -> new LastValues(log, limits, selection, from, recordsMax, bytesMax, getsIndex);
+        Supplier<LastValues> search =
+                () -> new LastValues(log, limits, selection, from, recordsMax, bytesMax, getsIndex);
         ReplicaIndex rows = index;
         if (rows == null) {
             return search.get().byScan();

@@ -138,7 +138,8 @@ public final class DerivedTable implements Closeable {
         lockOpen();
         try (Slice first = new Slice(prefix);
                 Slice last = new Slice(end)) {
-            long bytes = db.getApproximateSizes(List.of(new Range(first, last)), SizeApproximationFlag.INCLUDE_FILES)[0];
+            long bytes =
+                    db.getApproximateSizes(List.of(new Range(first, last)), SizeApproximationFlag.INCLUDE_FILES)[0];
             db.deleteRange(unlogged, prefix, end);
             if (bytes >= RECLAIMED_BYTES_MIN) {
                 db.compactRange(db.getDefaultColumnFamily(), prefix, end, reclaiming);
