@@ -14,6 +14,7 @@ import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.RunningGateways;
 import io.holdfast.node.gateway.kafka.KafkaGateway;
 import io.holdfast.node.live.LiveBus;
+import io.holdfast.node.live.LiveLinks;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.SubjectIndexer;
 import io.holdfast.node.metadata.ClusterState;
@@ -90,6 +91,7 @@ final class NodeServices {
                         state, base.data.resolve(DataParts.SUBJECTS), base.disk::isNearlyFull, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
         LiveBus bus = new LiveBus(config.live(), base.registry);
+        steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         shutdownTimeout = config.shutdownTimeout();
         GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router);

@@ -9,7 +9,7 @@ public final class Backlog implements AutoCloseable {
     private static final long STEP_BYTES = 2 << 10;
 
     /** Publishers do not wait for a subscriber that has read nothing for this time. */
-    private static final long PROGRESS_NANOS = 1_000_000_000;
+    static final long PROGRESS_NANOS = 1_000_000_000;
 
     static final int PAUSE_MS_MAX = 100;
 
@@ -72,9 +72,12 @@ public final class Backlog implements AutoCloseable {
 
     private void setReserved(long bytes) {
         reserved = bytes;
-        // From half of its share on, the pause grows with the square of the excess.
-        double excess = Math.min(1, 2 * budget.fill(bytes) - 1);
-        pauseMs = excess <= 0 ? 0 : (int) Math.ceil(PAUSE_MS_MAX * excess * excess);
+        pauseMs = pauseFor(2 * budget.fill(bytes) - 1); // from half of its share on
+    }
+
+    /** @param excess 0 where publishers begin to pause, and 1 where they pause longest */
+    static int pauseFor(double excess) {
+        return excess <= 0 ? 0 : (int) Math.ceil(PAUSE_MS_MAX * Math.min(1, excess * excess));
     }
 
     /** Bytes that {@link #offer} has accepted no longer wait. Does nothing after {@link #close}. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.live;
 
+import io.holdfast.internal.v1.InterestChange;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.subject.SubjectFilter;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,25 @@ import org.jspecify.annotations.Nullable;
  * @param coversNames whether it matches records whose subject is the name of their topic
  */
 record Interest(SubjectFilter filter, @Nullable String group, boolean wantsLogs, boolean coversNames) {
+    /** @throws IllegalArgumentException if the filter is invalid */
+    static Interest of(InterestChange change) {
+        return new Interest(
+                SubjectFilter.parse(change.getFilter()),
+                change.getGroup().isEmpty() ? null : change.getGroup(),
+                change.getWantsLogs(),
+                change.getCoversNames());
+    }
+
+    InterestChange change(int members) {
+        return InterestChange.newBuilder()
+                .setFilter(filter.toString())
+                .setGroup(group == null ? "" : group)
+                .setWantsLogs(wantsLogs)
+                .setCoversNames(coversNames)
+                .setMembers(members)
+                .build();
+    }
+
     boolean accepts(Origin origin) {
         return origin == Origin.PUBLISHER || (wantsLogs && (origin == Origin.LOG || coversNames));
     }

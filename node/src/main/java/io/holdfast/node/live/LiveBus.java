@@ -9,9 +9,7 @@ import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +20,27 @@ import org.jspecify.annotations.Nullable;
 public final class LiveBus {
     public static final int GROUP_BYTES_MAX = 256;
 
-    private final LiveLimits limits;
-    private final LiveMetrics metrics;
-    private final BacklogBudget budget;
-    private final TargetTable targets = new TargetTable();
-    private final AtomicInteger subscriptions = new AtomicInteger();
-    private final List<LogListener> logListeners = new CopyOnWriteArrayList<>();
+    final Peers peers;
 
+    private final LiveLimits limits;
+    private final BacklogBudget budget;
+    private final Announcements announcements;
+    private final Dispatcher dispatcher;
+    private final AtomicInteger subscriptions = new AtomicInteger();
+
+    /** A bus of one node, until {@link LiveLinks} links it to others. */
     public LiveBus(LiveLimits limits, MetricRegistry registry) {
+        this(limits, registry, LiveSettings.DEFAULT);
+    }
+
+    LiveBus(LiveLimits limits, MetricRegistry registry, LiveSettings settings) {
         this.limits = limits;
-        metrics = new LiveMetrics(registry);
-        budget = new BacklogBudget(limits, metrics.droppedSlow, System::nanoTime);
+        LiveMetrics metrics = new LiveMetrics(registry);
+        budget = new BacklogBudget(limits, metrics.droppedSlow, settings.nanos());
+        announcements = new Announcements(settings.exactInterestsMax());
+        peers = new Peers(announcements, settings, metrics.droppedBetweenNodes);
+        dispatcher = new Dispatcher(peers, metrics);
+        registry.register("holdfast.live.linked.nodes", (Gauge<Long>) peers::linked);
         registry.register("holdfast.live.subscriptions", (Gauge<Integer>) subscriptions::get);
         registry.register("holdfast.live.pending.bytes", (Gauge<Long>) budget::usedBytes);
     }
@@ -57,9 +65,8 @@ public final class LiveBus {
                             + limits.subscriptionsMax());
         }
         Interest interest = new Interest(filter, group, wantsLogs, wantsLogs && filter.isExact());
-        LiveSubscription subscription = new LiveSubscription(this, interest, receiver);
-        targets.add(subscription);
-        added(interest);
+        LiveSubscription subscription = new LiveSubscription(this, interest, announcements.add(interest), receiver);
+        dispatcher.add(subscription);
         return subscription;
     }
 
@@ -72,20 +79,19 @@ public final class LiveBus {
         }
     }
 
-    private void added(Interest interest) {
-        if (interest.wantsLogs()) {
-            logListeners.forEach(listener -> listener.wanted(interest.filter(), interest.coversNames()));
-        }
+    void remove(LiveSubscription subscription) {
+        dispatcher.remove(subscription);
+        announcements.remove(subscription.announced);
+        subscriptions.decrementAndGet();
     }
 
-    void remove(LiveSubscription subscription) {
-        targets.remove(subscription);
-        subscriptions.decrementAndGet();
+    Peer addPeer(int node) {
+        return peers.add(node, dispatcher);
     }
 
     /** Completes when every reachable node knows all subscriptions so far, and after 1 s at the latest. It never fails. */
     public CompletableFuture<Void> announced() {
-        return CompletableFuture.completedFuture(null);
+        return peers.announced();
     }
 
     /**
@@ -96,32 +102,7 @@ public final class LiveBus {
      * @return false if no subscriber is interested
      */
     public boolean publish(LiveMessage message, @Nullable Object sender) {
-        metrics.in.inc();
-        Delivery delivery = new Delivery(message, sender);
-        delivery.toAll(targets.match(message.subject()));
-        if (delivery.taken == 0) {
-            noResponders(message);
-            return false;
-        }
-        metrics.out.inc(delivery.taken);
-        if (delivery.pauseMs > 0 && sender instanceof PausableSender pausable) {
-            pausable.pause(delivery.pauseMs);
-        }
-        return true;
-    }
-
-    private void noResponders(LiveMessage message) {
-        Subject replyTo = message.replyTo();
-        if (replyTo == null || message.home() != null || message.origin() != Origin.PUBLISHER) {
-            return;
-        }
-        for (FilterTargets filter : targets.match(replyTo)) {
-            for (LiveSubscription subscription : filter.audience().subscriptions) {
-                if (!subscription.isClosed()) {
-                    subscription.receiver.noResponders(replyTo);
-                }
-            }
-        }
+        return dispatcher.publish(message, sender);
     }
 
     /**
@@ -137,16 +118,16 @@ public final class LiveBus {
 
     /** The listener learns of interest from now on. */
     public void watchLogs(LogListener listener) {
-        logListeners.add(listener);
+        dispatcher.logListeners.add(listener);
     }
 
     /** Whether any node wants records from a topic that lists this filter. It visits all filters with the same first token. */
     public boolean wantsListed(SubjectFilter listed) {
-        return targets.anyOverlaps(listed, interest -> interest.accepts(Origin.LOG));
+        return dispatcher.targets.anyOverlaps(listed, interest -> interest.accepts(Origin.LOG));
     }
 
     /** Whether any node wants the records whose subject is this name of their topic. */
     public boolean wantsByName(Subject name) {
-        return targets.anyOverlaps(SubjectFilter.of(name), interest -> interest.accepts(Origin.LOG_BY_NAME));
+        return dispatcher.targets.anyOverlaps(SubjectFilter.of(name), interest -> interest.accepts(Origin.LOG_BY_NAME));
     }
 }

@@ -17,7 +17,7 @@ public record LiveMessage(
         @Nullable String home,
         Origin origin) {
 
-    /** How a message has reached the router. */
+    /** How a message has reached the router. The order is part of the format between nodes. */
     public enum Origin {
         /** A client has published it to its subject. */
         PUBLISHER,

@@ -11,10 +11,13 @@ final class LiveMetrics {
     final Counter out;
 
     final Counter droppedSlow;
+    /** Includes the messages that a link had sent, and whose acknowledgement was missing when it ended. */
+    final Counter droppedBetweenNodes;
 
     LiveMetrics(MetricRegistry registry) {
         in = registry.counter("holdfast.live.messages.in");
         out = registry.counter("holdfast.live.messages.out");
         droppedSlow = registry.counter("holdfast.live.dropped.slow");
+        droppedBetweenNodes = registry.counter("holdfast.live.dropped.between.nodes");
     }
 }

@@ -51,15 +51,25 @@ public final class NodeChannels implements Closeable {
 
     public ManagedChannel to(String address) {
         return channels.computeIfAbsent(
-                new Target(address, tls != null && tls.isUsed()),
-                target -> (target.isEncrypted
-                                ? NettyChannelBuilder.forTarget(address).sslContext(context)
-                                : NettyChannelBuilder.forTarget(address).usePlaintext())
-                        .intercept(new ClusterHeader())
-                        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                        .keepAliveTime(10, TimeUnit.SECONDS)
-                        .keepAliveTimeout(5, TimeUnit.SECONDS)
-                        .build());
+                target(address), target -> builder(target).build());
+    }
+
+    /** A connection of its own, which the caller must shut down. Its callbacks run on its event loop, and must not block. */
+    public ManagedChannel open(String address) {
+        return builder(target(address)).directExecutor().build();
+    }
+
+    private Target target(String address) {
+        return new Target(address, tls != null && tls.isUsed());
+    }
+
+    private NettyChannelBuilder builder(Target target) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target.address);
+        return (target.isEncrypted ? builder.sslContext(context) : builder.usePlaintext())
+                .intercept(new ClusterHeader())
+                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .keepAliveTime(10, TimeUnit.SECONDS)
+                .keepAliveTimeout(5, TimeUnit.SECONDS);
     }
 
     /** For calls while this node starts. Others may start too, so a connection that has failed is tried again at once. */

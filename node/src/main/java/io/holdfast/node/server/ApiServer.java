@@ -1,5 +1,6 @@
 package io.holdfast.node.server;
 
+import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -121,6 +122,11 @@ public final class ApiServer implements ApiRegistry, Closeable {
     @Override
     public void addInternal(ApiService service) {
         nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), cluster));
+    }
+
+    /** Adds a service for other nodes whose methods run on the threads of their connections. They must not block. */
+    public void addOnEventLoops(BindableService service) {
+        nodes.addOnEventLoops(ServerInterceptors.intercept(service, cluster));
     }
 
     /** Sets the status that grpc.health.v1 reports. All services must have been added before the first call. */

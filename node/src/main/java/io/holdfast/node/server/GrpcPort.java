@@ -1,7 +1,10 @@
 package io.holdfast.node.server;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.holdfast.node.config.NodeConfig;
@@ -13,6 +16,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +29,7 @@ final class GrpcPort implements Closeable {
 
     private final ServiceRegistry services = new ServiceRegistry();
     private final AtomicInteger connections = new AtomicInteger();
+    private final Set<String> onEventLoops = ConcurrentHashMap.newKeySet();
     private final Server server;
 
     /**
@@ -53,6 +59,7 @@ final class GrpcPort implements Closeable {
                 .bossEventLoopGroup(boss)
                 .workerEventLoopGroup(workers)
                 .executor(executor)
+                .callExecutor(this::executorOf)
                 .maxInboundMessageSize(config.limits().batchBytesMax() * 2 + MESSAGE_OVERHEAD_BYTES)
                 .maxInboundMetadataSize(16 << 10)
                 .maxConcurrentCallsPerConnection(1000)
@@ -96,6 +103,19 @@ final class GrpcPort implements Closeable {
 
     void add(ServerServiceDefinition service) {
         services.add(service);
+    }
+
+    void addOnEventLoops(ServerServiceDefinition service) {
+        service.getMethods()
+                .forEach(method -> onEventLoops.add(method.getMethodDescriptor().getFullMethodName()));
+        services.add(service);
+    }
+
+    /** Null for the port's executor. */
+    private <Q, R> @Nullable Executor executorOf(ServerCall<Q, R> call, Metadata headers) {
+        return onEventLoops.contains(call.getMethodDescriptor().getFullMethodName())
+                ? MoreExecutors.directExecutor()
+                : null;
     }
 
     /** Called when all services have been added. */

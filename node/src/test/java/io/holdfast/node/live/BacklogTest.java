@@ -1,0 +1,123 @@
+package io.holdfast.node.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.codahale.metrics.Counter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class BacklogTest {
+    private static final int KIB = 1 << 10;
+    private static final int MIB = 1 << 20;
+
+    private final Counter dropped = new Counter();
+    private long nanos;
+    private final BacklogBudget budget = new BacklogBudget(FakeCluster.LIMITS, dropped, () -> nanos);
+
+    private Backlog open() {
+        return budget.open(() -> {});
+    }
+
+    private static void fill(Backlog backlog) {
+        boolean fits = true;
+        while (fits) {
+            fits = backlog.offer(16 * KIB);
+        }
+    }
+
+    @Test
+    void shouldDropAndCountBeyondTheLimitOfASubscriber() {
+        Backlog backlog = open();
+
+        fill(backlog);
+
+        assertThat(backlog.pendingBytes()).isEqualTo(64 * MIB);
+        assertThat(backlog.takeDropped()).isEqualTo(1);
+        assertThat(backlog.takeDropped()).isZero();
+        assertThat(dropped.getCount()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldGiveAllBytesBackAtTheClose() {
+        Backlog backlog = open();
+        backlog.offer(MIB + 1);
+
+        backlog.close();
+        backlog.release(MIB + 1);
+
+        assertThat(backlog.offer(1)).isFalse();
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void shouldServeAFastSubscriberBesideManyThatStopTogether() {
+        List<Backlog> stuck = IntStream.range(0, 1_000).mapToObj(i -> open()).toList();
+        Backlog fast = open();
+
+        for (int i = 0; i < 100; i++) {
+            stuck.forEach(backlog -> backlog.offer(16 * KIB));
+            assertThat(fast.offer(MIB)).isTrue();
+            fast.release(MIB);
+        }
+
+        assertThat(budget.usedBytes()).isLessThanOrEqualTo(FakeCluster.LIMITS.nodeBytesMax());
+    }
+
+    @Test
+    void shouldServeAFastSubscriberBesideManyThatStopOneAfterTheOther() {
+        IntStream.range(0, 200).forEach(i -> fill(open()));
+
+        assertThat(open().offer(MIB)).isTrue();
+        assertThat(budget.usedBytes()).isLessThanOrEqualTo(FakeCluster.LIMITS.nodeBytesMax());
+    }
+
+    @Test
+    void shouldTakeScarceMemoryBackFromTheLargestSubscriberWithoutProgress() {
+        List<String> discarded = new ArrayList<>();
+        Backlog reading = budget.open(() -> discarded.add("reading"));
+        reading.offer(50 * MIB);
+        budget.open(() -> discarded.add("large")).offer(25 * MIB);
+        budget.open(() -> discarded.add("small")).offer(MIB);
+
+        nanos += TimeUnit.SECONDS.toNanos(3);
+        reading.release(KIB);
+        open().offer(KIB);
+
+        assertThat(discarded).containsExactly("large");
+    }
+
+    @Test
+    void shouldPausePublishersOnlyForASubscriberThatIsFarBehindAndReads() {
+        Backlog backlog = open();
+        backlog.offer(30 * MIB);
+        assertThat(backlog.pauseMs()).isZero();
+
+        backlog.offer(10 * MIB);
+        assertThat(backlog.pauseMs()).isBetween(1, 10);
+
+        nanos += TimeUnit.SECONDS.toNanos(2);
+        assertThat(backlog.pauseMs()).as("stuck").isZero();
+
+        backlog.release(KIB);
+        assertThat(backlog.pauseMs()).isPositive();
+
+        fill(backlog);
+        backlog.release(KIB);
+        assertThat(backlog.pauseMs()).as("loses messages").isZero();
+    }
+
+    @Test
+    void shouldPausePublishersLongBeforeManySubscribersLoseMessages() {
+        List<Backlog> all = IntStream.range(0, 100).mapToObj(i -> open()).toList();
+
+        for (int i = 0; i < 40; i++) {
+            all.forEach(backlog -> backlog.offer(16 * KIB));
+        }
+
+        assertThat(all).allMatch(backlog -> backlog.pauseMs() > 0);
+        assertThat(dropped.getCount()).isZero();
+    }
+}
