@@ -43,8 +43,11 @@ record StoredState(int level, HoldfastClient client, String kafka) {
     private static final int RECORDS = 20;
     private static final Duration LONG = Duration.ofHours(1);
     private static final TopicPartition ORDERS = TopicPartition.of("orders", 0);
+    private static final List<String> PARCELS = List.of("parcels.us.sent", "parcels.eu.sent", "parcels.eu.lost");
     private static final Permission PERMISSION =
             new Permission("alice", Permission.Action.CONSUME, Permission.ResourceType.TOPIC, "orders");
+    private static final Permission ON_SUBJECTS =
+            new Permission("alice", Permission.Action.PUBLISH, Permission.ResourceType.SUBJECT, "parcels.*.sent");
     private static final org.apache.kafka.common.TopicPartition CLICKS =
             new org.apache.kafka.common.TopicPartition("clicks", 0);
     private static final OffsetAndMetadata COMMITTED = new OffsetAndMetadata(1, Optional.of(1), "note");
@@ -80,6 +83,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         client.security().grant(List.of(PERMISSION));
         if (level >= 2) {
             writeLevel2();
+            writeSubjects();
             transactions().write();
         }
     }
@@ -119,6 +123,28 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         }
     }
 
+    /** The group passes over offset 0, accepts offset 1, and has not seen offset 2. */
+    private void writeSubjects() {
+        client.topics()
+                .create("parcels", TopicConfig.builder().subjects("parcels.>").build());
+        client.queueGroups()
+                .create(
+                        "parcels",
+                        "europe",
+                        QueueGroupConfig.builder()
+                                .subjects(List.of("parcels.eu.>"))
+                                .build());
+        try (Producer producer = client.newProducer()) {
+            for (String subject : PARCELS) {
+                producer.send(ProducerRecord.of("parcels", null, null).withSubject(subject))
+                        .join();
+            }
+        }
+        QueueLeases leases = client.queueLeases("parcels", "europe", "worker");
+        leases.settle(leases.poll(1, Duration.ofSeconds(20), LONG).get(0), Settlement.Outcome.ACCEPT, null, "");
+        client.security().grant(List.of(ON_SUBJECTS));
+    }
+
     StoredTransactions transactions() {
         return new StoredTransactions(client, kafka);
     }
@@ -151,7 +177,24 @@ record StoredState(int level, HoldfastClient client, String kafka) {
                     .map(partition -> partition.committed())
                     .containsExactly(1L);
             transactions().assertOnlyCommitted();
+            assertSubjects();
         }
+    }
+
+    private void assertSubjects() {
+        assertThat(client.topics().get("parcels").config().subjects()).containsExactly("parcels.>");
+        List<String> subjects = new ArrayList<>();
+        try (Reader reader = client.newReader(ReaderSettings.of("parcels"))) {
+            reader.forEach(record -> subjects.add(record.subject()));
+        }
+        assertThat(subjects).isEqualTo(PARCELS);
+        assertThat(client.queueGroups().get("parcels", "europe").config().subjects())
+                .containsExactly("parcels.eu.>");
+        TopicPartition parcels = TopicPartition.of("parcels", 0);
+        assertThat(List.of(1L, 2L))
+                .map(offset ->
+                        client.queueGroups().explain(parcels, offset, "europe").phase())
+                .containsExactly(RecordPhase.SETTLED, RecordPhase.READY);
     }
 
     /** A fixture outlives the longest delay. The record is then appended when its partition starts. */
@@ -176,6 +219,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
                 .matches(user -> user.hasPassword() && user.roles().equals(List.of("staff")));
         assertThat(client.security().permissions("alice")).contains(PERMISSION);
         if (level >= 2) {
+            assertThat(client.security().permissions("alice")).contains(ON_SUBJECTS);
             try (Admin admin = Admin.create(kafkaSettings())) {
                 assertThat(admin.listConsumerGroupOffsets("shop:web")
                                 .partitionsToOffsetAndMetadata()
