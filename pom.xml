@@ -185,6 +185,9 @@
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>5.27.0</version></dependency>
       <!-- Classes of Kafka's messages, for the gateway; a peer in tests. -->
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.4.0</version></dependency>
+      <!-- A peer in tests. -->
+      <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.26.2</version></dependency>
+      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.24.0</version></dependency>
     </dependencies>
   </dependencyManagement>
 

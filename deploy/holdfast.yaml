@@ -32,6 +32,8 @@ listen:
   node-port: 7403
   # For clients that speak Kafka's protocol, usually 9092. 0: off.
   kafka-port: 0
+  # For clients that speak the protocol of NATS, usually 4222. 0: off.
+  nats-port: 0
 
 # The addresses that the node gives to clients, as host or host:port. Set them if clients reach the node through a mapped port, NAT or
 # a load balancer. Each node needs addresses of its own. Its certificate must name their hosts. Other nodes do not use them.
@@ -40,6 +42,8 @@ advertise:
   api: ""
   # For Kafka's clients. Empty: node.host and listen.kafka-port.
   kafka: ""
+  # For NATS clients, which learn of other nodes by it. Empty: node.host and listen.nats-port.
+  nats: ""
 
 kafka:
   # Create a topic that a Kafka client names and that does not exist.

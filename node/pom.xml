@@ -65,5 +65,27 @@
         <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <!-- Gives random bytes to the parser of NATS. Jazzer writes an input that fails to the folder target. -->
+    <profile>
+      <id>fuzz</id>
+      <properties><holdfast.fuzz-seconds>60</holdfast.fuzz-seconds></properties>
+      <dependencies>
+        <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
+      </dependencies>
+      <build><plugins><plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <executions><execution>
+          <id>fuzz</id><phase>process-test-classes</phase><goals><goal>run</goal></goals>
+          <configuration><target>
+            <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
+                fork="true" failonerror="true">
+              <arg value="--target_class=io.holdfast.node.gateway.nats.NatsParserFuzzer"/>
+              <arg value="--instrumentation_includes=io.holdfast.**"/>
+              <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
+            </java>
+          </target></configuration>
+        </execution></executions>
+      </plugin></plugins></build>
+    </profile>
   </profiles>
 </project>

@@ -5,6 +5,8 @@ import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Principal;
 import io.holdfast.v1.ErrorReason;
 import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * throws a {@link Refusal}: UNAUTHENTICATED if the credentials are wrong, another reason if the client may succeed later. Any thread.
  */
 public final class ConnectionLogin {
+    /** By then, a client must have logged in. Others could keep it from connecting with connections that do nothing. */
+    private static final int LOGIN_SECONDS_MAX = 30;
+
     private final ClientSocket socket;
     private final Logins logins;
     private volatile @Nullable Caller caller;
@@ -27,6 +32,17 @@ public final class ConnectionLogin {
     ConnectionLogin(ClientSocket socket, Logins logins) {
         this.socket = socket;
         this.logins = logins;
+    }
+
+    /** @param close runs on the event loop if the client is not known in time */
+    void startDeadline(Runnable close) {
+        Runnable check = () -> {
+            if (!isKnown()) {
+                close.run();
+            }
+        };
+        Future<?> deadline = socket.channel().eventLoop().schedule(check, LOGIN_SECONDS_MAX, TimeUnit.SECONDS);
+        socket.closed().thenRun(() -> deadline.cancel(false));
     }
 
     /** Whether the cluster checks users. */

@@ -14,13 +14,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that belongs to one user, in any protocol. It closes if the client does not log in. It reads a request when there is memory
+ * A connection that belongs to one user, in a protocol of requests and responses. It closes if the client does not log in. It reads a request when there is memory
  * for it, and reads nothing while much is unanswered or a request waits for the limits of its user. Responses are sent in the order of
  * their requests. Any thread, unless a method says otherwise.
  */
@@ -28,8 +26,6 @@ public final class GatewayConnection {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayConnection.class);
     private static final int UNANSWERED_MAX = 64;
     private static final long UNANSWERED_BYTES_MAX = 16 << 20;
-    /** By then, a client must have logged in. Others could keep it from connecting with connections that do nothing. */
-    private static final int LOGIN_SECONDS_MAX = 30;
 
     private final ClientSocket socket;
     private final Channel channel;
@@ -77,7 +73,7 @@ public final class GatewayConnection {
     /** Takes over the channel of the socket. */
     GatewayConnection(
             ClientSocket socket,
-            Gateway gateway,
+            RequestGateway gateway,
             Logins logins,
             UserRates rates,
             ArrivalMemory memory,
@@ -197,15 +193,7 @@ public final class GatewayConnection {
     private final class Events extends ChannelInboundHandlerAdapter implements IncomingFrames.Receiver {
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            Future<?> deadline =
-                    channel.eventLoop().schedule(this::closeIfUnknown, LOGIN_SECONDS_MAX, TimeUnit.SECONDS);
-            socket.closed().thenRun(() -> deadline.cancel(false));
-        }
-
-        private void closeIfUnknown() {
-            if (!login.isKnown()) {
-                channel.close();
-            }
+            login.startDeadline(channel::close);
         }
 
         @Override

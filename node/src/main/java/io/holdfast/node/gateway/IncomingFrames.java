@@ -60,6 +60,11 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
         /** Whether to read another request. The receiver calls {@link IncomingFrames#resume} when the answer may have changed. */
         boolean wantsMore();
 
+        /** Whether even the bytes that have arrived must wait. It implies that the receiver wants no more. */
+        default boolean isPaused() {
+            return false;
+        }
+
         /** Takes a request. The receiver releases the bytes, and ends the memory. */
         void receive(ByteBuf request, RequestMemory.Request memory);
     }
@@ -95,7 +100,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
     }
 
     private boolean readLength() {
-        while (length == 0 && receivedBytes > 0) {
+        while (length == 0 && receivedBytes > 0 && !receiver.isPaused()) {
             ByteBuf head = next();
             int before = head.readableBytes();
             length = checked(receiver.frameBytes(head));
@@ -103,6 +108,9 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             if (length == 0 && head.readableBytes() == before && !joinHead()) {
                 break;
             }
+        }
+        if (receivedBytes == 0) {
+            releaseReceived();
         }
         return length > 0;
     }

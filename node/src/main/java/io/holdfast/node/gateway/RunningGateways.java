@@ -37,7 +37,11 @@ public final class RunningGateways implements Closeable {
     }
 
     private void serve(Gateway gateway, ClientSocket socket) {
-        new GatewayConnection(socket, gateway, logins, rates, arrivals, context.executor());
+        if (gateway instanceof RequestGateway requests) {
+            new GatewayConnection(socket, requests, logins, rates, arrivals, context.executor());
+        } else {
+            new CommandConnection(socket, (CommandGateway) gateway, logins, arrivals, context.subjects()::openBacklog, context.executor());
+        }
     }
 
     /** See {@link Gateway#drain}. */

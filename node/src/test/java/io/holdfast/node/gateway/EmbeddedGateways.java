@@ -1,6 +1,16 @@
 package io.holdfast.node.gateway;
 
+import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.Timer;
+import io.holdfast.node.config.ConfigSource;
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.live.LiveBus;
+import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.node.router.Router;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.NodeContext;
@@ -18,13 +28,17 @@ public final class EmbeddedGateways {
     public final RequestMemory memory = new RequestMemory(1 << 20);
     public final GatewayContext context;
 
-    private final ScheduledExecutorService timer = new EmbeddedChannel().eventLoop();
+    private final EmbeddedChannel clock = new EmbeddedChannel();
+    private final ScheduledExecutorService timer = clock.eventLoop();
+    private final ClusterState state = new ClusterState("cluster", 1);
+    private final AccessControl access;
     private final Logins logins;
     private final AccessGuard guard;
+    /** Null until {@link #withRouter}. */
+    private Router router;
 
     public EmbeddedGateways(boolean isSecured) {
-        ClusterState state = new ClusterState("cluster", 1);
-        AccessControl access = new AccessControl(state, isSecured, new AuditLog(null));
+        access = new AccessControl(state, isSecured, new AuditLog(null));
         guard = new AccessGuard(access, state, Runnable::run, timer);
         logins = new Logins(state, access, new UserAuthenticator(state, null, null, System::currentTimeMillis), null);
         context = context(state, new GatewayOperations(guard), timer);
@@ -41,18 +55,50 @@ public final class EmbeddedGateways {
                 null);
     }
 
+    /**
+     * A context with a router, for {@link #connectCommands}.
+     *
+     * @param settings each {@code key=value}
+     */
+    public GatewayContext withRouter(String... settings) {
+        NodeConfig config = ConfigSource.load(null, Map.of(), List.of(settings));
+        MetricRegistry registry = new MetricRegistry();
+        NodeContext node = new NodeContext(
+                config, state, null, access, null, null, new NodeMetrics(registry), null, Runnable::run, timer);
+        router = new Router(node, new LiveBus(config.live(), registry), guard.rates(), null);
+        return new GatewayContext(node, new GatewayOperations(guard), null, router);
+    }
+
+    /** For the node's timer. Each channel has a clock of its own. */
+    public void passTime(Duration time) {
+        clock.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
+        clock.runPendingTasks();
+    }
+
     /** A socket that shares no limit with others. */
     public static ClientSocket socket() {
         return new ClientSocket(new EmbeddedChannel(), new UserConnections(), new RequestMemory(1 << 20));
     }
 
-    public GatewayConnection connect(EmbeddedChannel channel, Gateway gateway) {
+    public GatewayConnection connect(EmbeddedChannel channel, RequestGateway gateway) {
         GatewayConnection connection = new GatewayConnection(
                 new ClientSocket(channel, users, memory),
                 gateway,
                 logins,
                 guard.rates(),
                 new ArrivalMemory(memory, Timer.of(timer)),
+                Runnable::run);
+        channel.pipeline().fireChannelActive();
+        return connection;
+    }
+
+    public CommandConnection connectCommands(EmbeddedChannel channel, CommandGateway gateway) {
+        CommandConnection connection = new CommandConnection(
+                new ClientSocket(channel, users, memory),
+                gateway,
+                logins,
+                new ArrivalMemory(memory, Timer.of(timer)),
+                router::openBacklog,
                 Runnable::run);
         channel.pipeline().fireChannelActive();
         return connection;

@@ -1,11 +1,11 @@
 package io.holdfast.node.gateway.kafka;
 
-import io.holdfast.node.gateway.Gateway;
 import io.holdfast.node.gateway.GatewayConnection;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.RequestGateway;
 
 /** Serves clients that speak Kafka's protocol. */
-public final class KafkaGateway implements Gateway {
+public final class KafkaGateway implements RequestGateway {
     private final GatewayContext gateway;
     private final KafkaCalls calls;
 

@@ -1,0 +1,293 @@
+package io.holdfast.node.gateway;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.live.Backlog;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.RequestMemory;
+import io.holdfast.v1.ErrorReason;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection that belongs to one user, in a protocol of many small commands. The protocol handles all whole commands of a read at once,
+ * on the event loop and in the buffer of the socket. Only a large command waits for memory, as a request does. The connection closes if the
+ * client does not log in. On the event loop, unless a method says otherwise.
+ */
+public final class CommandConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(CommandConnection.class);
+    /** A smaller command waits for its rest in the buffer of the socket. */
+    private static final int LARGE_BYTES = 32 << 10;
+    /** Then the event loop sends what these reads have caused, and serves other connections. */
+    private static final int READS_IN_A_ROW = 2;
+    /** How long a client has to read the last bytes. Closing a socket with unread input resets it, and the client could lose them. */
+    private static final int LINGER_SECONDS = 5;
+    /** A login that may succeed after so long is tried again. Clients of these protocols would wait longer to reconnect. */
+    private static final Duration LOGIN_RETRY_MAX = Duration.ofMillis(200);
+
+    private final ClientSocket socket;
+    private final Channel channel;
+    private final ConnectionLogin login;
+    private final Executor executor;
+    private final IncomingFrames frames;
+    private final OutgoingBytes output;
+    private final Protocol protocol;
+    private int pauses;
+    private boolean isClosing;
+
+    /** What a gateway does with one connection. On the event loop; no method may block. An exception closes the connection. */
+    public interface Protocol {
+        /** The client has connected. */
+        void opened();
+
+        /**
+         * Reads and handles the first command, if it has arrived whole. Refuses one above the protocol's limit.
+         *
+         * @return 0 if it has read a command, or cannot know its size yet; otherwise the size of the command that is not whole
+         */
+        int read(ByteBuf arrived);
+
+        /** The client has not logged in in time. The protocol calls {@link CommandConnection#close}. */
+        void loginTimedOut();
+
+        void closed();
+    }
+
+    /** Takes over the channel of the socket. */
+    CommandConnection(
+            ClientSocket socket, CommandGateway gateway, Logins logins, ArrivalMemory memory, Function<Runnable, Backlog> backlogs, Executor executor) {
+        this.socket = socket;
+        this.channel = socket.channel();
+        this.login = new ConnectionLogin(socket, logins);
+        this.executor = executor;
+        Events events = new Events();
+        this.frames = new IncomingFrames(channel, memory, events);
+        this.output = new OutgoingBytes(channel, backlogs.apply(() -> execute(this::evict)), () -> execute(frames::resume));
+        this.protocol = gateway.connected(this);
+        channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW));
+        channel.pipeline().addLast(frames, events);
+    }
+
+    /** Any thread. */
+    public ClientSocket socket() {
+        return socket;
+    }
+
+    /** Any thread. */
+    public ConnectionLogin login() {
+        return login;
+    }
+
+    /** Any thread. */
+    public OutgoingBytes output() {
+        return output;
+    }
+
+    /** The context of a call that begins now. Any thread. */
+    public RequestContext context() {
+        return socket.context(login.caller());
+    }
+
+    /** For a protocol in which the server speaks first, also before TLS: see {@link Greeting}. Only in {@link Protocol#opened}. */
+    public void greet(byte[] bytes) {
+        Greeting.send(channel, bytes);
+    }
+
+    /**
+     * Checks credentials on another thread, because a password takes long. No command is read until {@code then} has run.
+     *
+     * @param authorization see {@link ConnectionLogin#by}; null if the client has only its certificate, or nothing
+     */
+    public void logIn(@Nullable String authorization, LoginResult then) {
+        pauses++;
+        executor.execute(() -> tryLogin(authorization, then));
+    }
+
+    /** Learns how a login has ended, on the event loop. */
+    @FunctionalInterface
+    public interface LoginResult {
+        /** @param refusal null if the client has logged in */
+        void accept(@Nullable Refusal refusal);
+    }
+
+    private void tryLogin(@Nullable String authorization, LoginResult then) {
+        try {
+            if (authorization != null) {
+                login.by(authorization);
+            }
+            login.check();
+            endPause(() -> then.accept(null));
+        } catch (Refusal e) {
+            Duration retry = e.reason() == ErrorReason.ERROR_REASON_OVERLOADED ? e.retryAfter() : null;
+            if (retry != null && retry.compareTo(LOGIN_RETRY_MAX) <= 0 && channel.isActive()) {
+                Runnable again = () -> executor.execute(() -> tryLogin(authorization, then));
+                channel.eventLoop().schedule(again, retry.toNanos(), TimeUnit.NANOSECONDS);
+            } else {
+                endPause(() -> then.accept(e));
+            }
+        } catch (RuntimeException e) {
+            channel.pipeline().fireExceptionCaught(e);
+        }
+    }
+
+    /** Reads no further command until the future has completed. Only while the protocol handles a command. */
+    public void pauseUntil(CompletableFuture<?> ready) {
+        pauses++;
+        ready.whenComplete((ok, failure) -> endPause(() -> {}));
+    }
+
+    private void endPause(Runnable first) {
+        execute(() -> {
+            pauses--;
+            first.run();
+            frames.resume();
+        });
+    }
+
+    /** Whether the node keeps the client waiting. Its silence then means nothing. */
+    public boolean isPaused() {
+        return pauses > 0;
+    }
+
+    /** Runs a task on the event loop, unless the connection has closed by then. Any thread. */
+    public void execute(Runnable task) {
+        output.onLoop(() -> {
+            if (channel.isActive()) {
+                task.run();
+            }
+        });
+    }
+
+    /** Runs a task on the event loop again and again, until the connection closes. */
+    public void every(Duration period, Runnable task) {
+        Future<?> schedule = channel.eventLoop()
+                .scheduleWithFixedDelay(task, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+        socket.closed().thenRun(() -> schedule.cancel(false));
+    }
+
+    /** Ignores further commands, and closes the connection when the client has got what was sent so far. */
+    public void close() {
+        if (!isClosing) {
+            isClosing = true;
+            Future<?> deadline = channel.eventLoop().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
+            socket.closed().thenRun(() -> deadline.cancel(false));
+            output.finish().addListener(written -> endOutput());
+            execute(frames::resume);
+        }
+    }
+
+    private void evict() {
+        LOG.info("closing the connection of {}: it reads nothing, and others need the memory", channel.remoteAddress());
+        channel.close();
+    }
+
+    private void endOutput() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls != null) {
+            tls.closeOutbound();
+        } else if (channel instanceof DuplexChannel duplex) {
+            duplex.shutdownOutput();
+        } else {
+            channel.close();
+        }
+    }
+
+    private final class Events extends ChannelDuplexHandler implements IncomingFrames.Receiver {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            login.startDeadline(protocol::loginTimedOut);
+            protocol.opened();
+        }
+
+        @Override
+        public int frameBytes(ByteBuf head) {
+            int before;
+            int size;
+            do {
+                before = head.readableBytes();
+                size = isClosing ? 0 : protocol.read(head);
+            } while (head.isReadable() && head.readableBytes() < before && !isPaused());
+            if (isClosing) {
+                head.skipBytes(head.readableBytes());
+                return 0;
+            }
+            return size > LARGE_BYTES ? size : 0;
+        }
+
+        @Override
+        public void receive(ByteBuf command, RequestMemory.Request held) {
+            try {
+                frameBytes(command);
+            } finally {
+                command.release();
+                held.end();
+            }
+        }
+
+        @Override
+        public boolean isPaused() {
+            return !isClosing && (pauses > 0 || output.hasManyAnswers());
+        }
+
+        @Override
+        public boolean wantsMore() {
+            return !isPaused();
+        }
+
+        @Override
+        public boolean isKnown() {
+            return login.isKnown();
+        }
+
+        @Override
+        public Principal sender() {
+            return socket.lastUser();
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            if (channel.isWritable()) {
+                output.sendLater();
+            }
+        }
+
+        /** When the node stops, the client still gets what its socket takes at once. */
+        @Override
+        public void close(ChannelHandlerContext context, ChannelPromise promise) {
+            output.finish();
+            context.close(promise);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            output.discard();
+            protocol.closed();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (!(cause instanceof IOException)) { // clients often reset their connections
+                LOG.info("closing the connection of {}: {}", channel.remoteAddress(), cause.toString());
+            }
+            LOG.debug("the connection of {} has failed", channel.remoteAddress(), cause);
+            isClosing = true;
+            channel.close();
+        }
+    }
+}

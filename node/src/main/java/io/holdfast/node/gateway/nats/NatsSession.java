@@ -1,0 +1,174 @@
+package io.holdfast.node.gateway.nats;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.OutgoingBytes;
+import io.holdfast.node.live.Backlog;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LiveReceiver;
+import io.holdfast.node.router.Router;
+import io.holdfast.node.router.RouterSession;
+import io.holdfast.node.router.RouterSubscription;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.ErrorReason;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The messages and subscriptions of a client that has logged in. On the event loop; messages for the client arrive on any thread. */
+final class NatsSession {
+    private final CommandConnection connection;
+    private final OutgoingBytes output;
+    private final ClientOptions options;
+    private final RouterSession router;
+    private final RecentRequests requests = new RecentRequests();
+    private final Map<String, Subscription> bySid = new HashMap<>();
+
+    NatsSession(CommandConnection connection, ClientOptions options, Router subjects) {
+        this.connection = connection;
+        this.output = connection.output();
+        this.options = options;
+        this.router = subjects.open(connection::context, this::notStored);
+    }
+
+    /** Any thread. No command of the client waits for this, so reports are left out while the client has not read the earlier ones. */
+    private void notStored(Subject subject, Refusal why) {
+        if (!output.hasManyAnswers()) {
+            String reason = "storing the message has failed: " + why.message();
+            output.answer(NatsErrors.line(NatsErrors.ofPublish(subject.toString(), reason)));
+        }
+    }
+
+    void publish(LiveMessage message) {
+        Subject replyTo = message.replyTo();
+        if (replyTo != null && options.wantsNoResponders()) {
+            requests.add(replyTo);
+        }
+        router.publish(message);
+        CompletableFuture<Void> pause = router.pause();
+        if (pause != null) {
+            connection.pauseUntil(pause);
+        }
+    }
+
+    /** Has no effect if the id is in use, as in nats-server. */
+    void subscribe(SubjectFilter filter, @Nullable String group, String sid) {
+        Subscription known = bySid.get(sid);
+        if (known != null && known.hasEnded()) {
+            end(known);
+        }
+        if (!bySid.containsKey(sid)) {
+            Subscription subscription = new Subscription(sid);
+            subscription.routed = router.subscribe(
+                    filter,
+                    group,
+                    true,
+                    subscription,
+                    why -> connection.execute(() -> revoked(subscription, filter, group, why)));
+            bySid.put(sid, subscription);
+        }
+    }
+
+    private void revoked(Subscription subscription, SubjectFilter filter, @Nullable String group, Refusal why) {
+        end(subscription);
+        refuse(why, NatsErrors.ofSubscribe(filter.toString(), group, why));
+    }
+
+    /** Sends the text, unless the login has ended. Then the client must connect again, with new credentials. */
+    void refuse(Refusal why, String text) {
+        if (why.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
+            output.answer(NatsErrors.line(NatsErrors.LOGIN_EXPIRED));
+            connection.close();
+        } else {
+            output.answer(NatsErrors.line(text));
+        }
+    }
+
+    void unsubscribe(String sid, long messagesMax) {
+        Subscription subscription = bySid.get(sid);
+        if (subscription != null) {
+            subscription.limitTo(messagesMax);
+            if (subscription.hasEnded()) {
+                end(subscription);
+            }
+        }
+    }
+
+    private void end(Subscription subscription) {
+        subscription.limitTo(0);
+        if (bySid.remove(subscription.sid, subscription) && subscription.routed != null) {
+            subscription.routed.close();
+        }
+    }
+
+    /** See {@link RouterSession#synced}. */
+    CompletableFuture<Void> synced() {
+        return router.synced();
+    }
+
+    void close() {
+        bySid.values().forEach(subscription -> subscription.limitTo(0));
+        bySid.clear();
+        router.close();
+    }
+
+    private final class Subscription implements LiveReceiver {
+        private final String sid;
+        private final byte[] sidBytes;
+        private @Nullable RouterSubscription routed;
+
+        // Guarded by the output, so that no message follows the PONG after an UNSUB. Clients that drain rely on that.
+        private long delivered;
+        private long messagesMax = Long.MAX_VALUE;
+
+        Subscription(String sid) {
+            this.sid = sid;
+            this.sidBytes = sid.getBytes(ISO_8859_1);
+        }
+
+        void limitTo(long maximum) {
+            synchronized (output) {
+                messagesMax = hasEnded() ? 0 : maximum;
+            }
+        }
+
+        boolean hasEnded() {
+            synchronized (output) {
+                return delivered >= messagesMax;
+            }
+        }
+
+        @Override
+        public boolean receive(LiveMessage message, @Nullable Object sender) {
+            return (options.wantsEcho() || sender != router) && deliver(MessageFrame.of(message, options.headers()));
+        }
+
+        @Override
+        public void noResponders(Subject replyTo) {
+            if (requests.contains(replyTo)) {
+                deliver(MessageFrame.noResponders(replyTo));
+            }
+        }
+
+        private boolean deliver(MessageFrame frame) {
+            synchronized (output) {
+                if (delivered >= messagesMax) {
+                    return false;
+                }
+                if (output.message(frame.head(), sidBytes, frame.tail()) && ++delivered == messagesMax) {
+                    connection.execute(() -> end(this));
+                }
+                return true;
+            }
+        }
+
+        @Override
+        public Backlog backlog() {
+            return output.backlog();
+        }
+    }
+}
