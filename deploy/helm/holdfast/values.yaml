@@ -32,6 +32,8 @@ resources:
 #   HOLDFAST_ADVERTISE_API: $(POD_NAME).log.example.com:7400
 #   HOLDFAST_ADVERTISE_KAFKA: $(POD_NAME).log.example.com:9092
 #   HOLDFAST_LISTEN_KAFKA_PORT: 9092
+#   HOLDFAST_ADVERTISE_NATS: $(POD_NAME).log.example.com:4222
+#   HOLDFAST_LISTEN_NATS_PORT: 4222
 settings: {}
 
 certificates:

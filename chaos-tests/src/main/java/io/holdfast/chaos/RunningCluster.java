@@ -46,6 +46,11 @@ public abstract class RunningCluster implements AutoCloseable {
     /** The setting with which nodes serve Kafka's clients. Each node has an address of its own, so all can use the same port. */
     public static final String KAFKA = "listen.kafka-port=" + KAFKA_PORT;
 
+    private static final int NATS_PORT = 4222;
+
+    /** The setting with which nodes serve NATS clients. */
+    public static final String NATS = "listen.nats-port=" + NATS_PORT;
+
     /** Pause between two checks of a condition. It becomes longer each time, because some conditions send requests to all nodes. */
     private static final long PAUSE_MS_MIN = 5;
 
@@ -88,6 +93,11 @@ public abstract class RunningCluster implements AutoCloseable {
     /** The value of {@code bootstrap.servers}: the {@link #kafkaAddress} of each node, in the order of their ids. */
     public String kafkaAddresses() {
         return layout.nodes().stream().map(node -> kafkaAddress(node.id())).collect(Collectors.joining(","));
+    }
+
+    /** Where NATS clients find a node that was started with {@link #NATS}. */
+    public String natsAddress(int nodeId) {
+        return layout.node(nodeId).host() + ":" + NATS_PORT;
     }
 
     public List<String> addresses() {

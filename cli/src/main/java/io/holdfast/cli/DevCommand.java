@@ -5,8 +5,6 @@ import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.storage.log.MemoryFolders;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +33,8 @@ final class DevCommand implements Callable<Integer> {
             names = "--port",
             defaultValue = "7400",
             converter = Arguments.Port.class,
-            description = "API port. The node also uses the next three ports. Default: ${DEFAULT-VALUE}.")
+            description = "API port. The node also uses the next three ports. Those for Kafka and NATS, 9092 and 4222,"
+                    + " move with it. Default: ${DEFAULT-VALUE}.")
     int port;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Keep the data in this folder.")
@@ -62,7 +61,8 @@ final class DevCommand implements Callable<Integer> {
                 "listen.raft-port=" + (port + 1),
                 "listen.http-port=" + (port + 2),
                 "listen.node-port=" + (port + 3),
-                "listen.kafka-port=" + kafkaPort(),
+                "listen.kafka-port=" + ifFree(LocalCluster.kafkaPort(port), "Kafka's clients"),
+                "listen.nats-port=" + ifFree(LocalCluster.natsPort(port), "NATS clients"),
                 "cluster.initial-nodes=1@127.0.0.1:" + (port + 3)));
         flags.addAll(settings);
         long started = System.nanoTime();
@@ -84,18 +84,13 @@ final class DevCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** 9092 for the default port; 0 if another program, maybe a Kafka, has it. */
-    private int kafkaPort() {
-        int wanted = LocalCluster.kafkaPort(port);
-        if (wanted == 0) {
-            return 0;
+    /** 0 if another program, maybe a Kafka or a nats-server, has the port. */
+    private static int ifFree(int wanted, String clients) {
+        if (wanted == 0 || LocalCluster.isFree(wanted)) {
+            return wanted;
         }
-        try (ServerSocket probe = new ServerSocket(wanted, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        } catch (IOException e) {
-            Output.error("port " + wanted + " is taken: this node does not serve Kafka's clients");
-            return 0;
-        }
+        Output.error("port " + wanted + " is taken: this node does not serve " + clients);
+        return 0;
     }
 
     private Node start(List<String> flags, Path data) throws IOException, InterruptedException {

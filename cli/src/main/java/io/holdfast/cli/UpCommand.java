@@ -81,11 +81,23 @@ final class UpCommand implements Callable<Integer> {
         }
         Output.line("console: " + cluster.node(1).httpUrl());
         Output.line("Kafka's clients: " + cluster.node(1).kafkaAddress());
+        printNatsAddress(cluster);
         Path administrator = cluster.security().administrator();
         if (administrator != null) {
             Output.line("connect as its administrator: export HOLDFAST_CERTIFICATES=" + administrator);
         }
         Output.line("try: holdfast cluster status -a " + cluster.node(1).address());
         return 0;
+    }
+
+    /** A node has no port for NATS if another program had it. */
+    private static void printNatsAddress(LocalCluster cluster) throws IOException {
+        for (LocalNode node : cluster.nodes()) {
+            String address = node.natsAddress();
+            if (!address.isEmpty()) {
+                Output.line("NATS clients: " + address);
+                return;
+            }
+        }
     }
 }

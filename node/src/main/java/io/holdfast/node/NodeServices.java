@@ -13,9 +13,9 @@ import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.RunningGateways;
 import io.holdfast.node.gateway.kafka.KafkaGateway;
+import io.holdfast.node.gateway.nats.NatsGateway;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveLinks;
-import io.holdfast.node.gateway.nats.NatsGateway;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.SubjectIndexer;
 import io.holdfast.node.metadata.ClusterState;
@@ -41,8 +41,9 @@ import java.util.List;
 /** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
 final class NodeServices {
     /** The protocols with ports of their own. HTTP is not among them: it answers health checks before the node has a cluster. */
-    static final List<Gateway.Registration> GATEWAYS =
-            List.of(new Gateway.Registration(Setting.LISTEN_KAFKA_PORT, KafkaGateway::new), new Gateway.Registration(Setting.LISTEN_NATS_PORT, NatsGateway::new));
+    static final List<Gateway.Registration> GATEWAYS = List.of(
+            new Gateway.Registration(Setting.LISTEN_KAFKA_PORT, KafkaGateway::new),
+            new Gateway.Registration(Setting.LISTEN_NATS_PORT, NatsGateway::new));
 
     private final LogServices log;
     private final Router router;

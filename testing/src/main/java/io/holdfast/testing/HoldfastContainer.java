@@ -20,6 +20,8 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
 
     private final int port;
     private final int kafkaPort;
+    private final int natsPort;
+    private boolean servesNats;
     private String host = LOCAL;
 
     /** @param image of a node */
@@ -27,9 +29,10 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
         super(DockerImageName.parse(image));
         // The node tells clients its ports, so they are chosen before it starts.
         try {
-            List<Integer> free = FreePorts.find(2);
+            List<Integer> free = FreePorts.find(3);
             port = free.get(0);
             kafkaPort = free.get(1);
+            natsPort = free.get(2);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -45,6 +48,15 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
         waitingFor(Wait.forHttp("/health/ready").forPort(HTTP_PORT).withStartupTimeout(START));
     }
 
+    /** Also serves NATS clients, at {@link #natsUrl}. It is not the default, because older images refuse the setting. */
+    public HoldfastContainer withNats() {
+        if (!servesNats) {
+            servesNats = true;
+            addFixedExposedPort(natsPort, natsPort);
+        }
+        return withEnv("HOLDFAST_LISTEN_NATS_PORT", Integer.toString(natsPort));
+    }
+
     /** Docker's ports are on another host if its engine is remote, or if the tests run in a container themselves. */
     @Override
     protected void configure() {
@@ -52,6 +64,9 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
         if (!host.equals(LOCAL) && !host.equals("127.0.0.1")) {
             withEnv("HOLDFAST_ADVERTISE_API", host);
             withEnv("HOLDFAST_ADVERTISE_KAFKA", host);
+            if (servesNats) {
+                withEnv("HOLDFAST_ADVERTISE_NATS", host);
+            }
         }
     }
 
@@ -63,6 +78,14 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
     /** host:port for Kafka's clients: their {@code bootstrap.servers}. */
     public String kafkaAddress() {
         return host + ":" + kafkaPort;
+    }
+
+    /** The URL for NATS clients. Fails without {@link #withNats}. */
+    public String natsUrl() {
+        if (!servesNats) {
+            throw new IllegalStateException("call withNats() before the container starts");
+        }
+        return "nats://" + host + ":" + natsPort;
     }
 
     /** The URL of the HTTP API and of the console, without a path. The container must run. */

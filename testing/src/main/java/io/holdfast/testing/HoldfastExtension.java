@@ -82,6 +82,11 @@ public final class HoldfastExtension implements BeforeAllCallback, AfterAllCallb
         return running(node).kafkaAddress();
     }
 
+    /** The URL for NATS clients. */
+    public String natsUrl() {
+        return running(node).natsUrl();
+    }
+
     /** The URL of the HTTP API and of the console, without a path. */
     public String httpUrl() {
         return running(node).httpUrl();

@@ -21,6 +21,7 @@ public final class LocalNode {
     public static final String NEW_CLUSTER_PROPERTY = "holdfast.new-cluster";
 
     private static final String PID_FILE = "node.pid";
+    private static final String NATS_FILE = "nats.address";
     private static final String CONFIG_FILE = "holdfast.yaml";
 
     private final int id;
@@ -93,6 +94,12 @@ public final class LocalNode {
         return ports.kafka() == 0 ? "" : ports.host() + ":" + ports.kafka();
     }
 
+    /** host:port that {@link #start} has last chosen for NATS clients; empty if it has chosen none. */
+    public String natsAddress() throws IOException {
+        Path file = folder.resolve(NATS_FILE);
+        return Files.exists(file) ? Files.readString(file, UTF_8) : "";
+    }
+
     public int raftPort() {
         return ports.raft();
     }
@@ -153,6 +160,7 @@ public final class LocalNode {
         command.add(classPath);
         command.add("io.holdfast.cli.Main");
         command.addAll(List.of("server", "--config", folder.resolve(CONFIG_FILE).toString()));
+        command.addAll(chooseNatsPort());
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         Process process = builder.redirectErrorStream(true)
@@ -161,6 +169,22 @@ public final class LocalNode {
                 .start();
         started = process;
         Files.writeString(folder.resolve(PID_FILE), Long.toString(process.pid()));
+    }
+
+    /** Returns the flags for it. The port is not in the configuration, because a nats-server may have it at the next start. */
+    private List<String> chooseNatsPort() throws IOException {
+        int port = ports.nats();
+        Files.deleteIfExists(folder.resolve(NATS_FILE));
+        if (port == 0 || hasOwnNatsPort() || !LocalCluster.isFree(port)) {
+            return List.of();
+        }
+        Files.writeString(folder.resolve(NATS_FILE), ports.host() + ":" + port);
+        return List.of("--set", "listen.nats-port=" + port);
+    }
+
+    private boolean hasOwnNatsPort() throws IOException {
+        return System.getenv("HOLDFAST_LISTEN_NATS_PORT") != null
+                || Files.readString(folder.resolve(CONFIG_FILE), UTF_8).contains("nats-port");
     }
 
     private Optional<ProcessHandle> process() {

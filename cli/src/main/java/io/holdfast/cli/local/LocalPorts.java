@@ -37,6 +37,11 @@ record LocalPorts(String host, int api, int raft, int http, int node, int kafka)
                 Integer.parseInt(parts[5]));
     }
 
+    /** Only nodes with {@link #fixed} ports serve other protocols; 0 for the others. */
+    int nats() {
+        return kafka == 0 ? 0 : LocalCluster.natsPort(api);
+    }
+
     String text() {
         return api + " " + raft + " " + http + " " + node + " " + host + " " + kafka;
     }

@@ -71,14 +71,20 @@ public final class CommandConnection {
 
     /** Takes over the channel of the socket. */
     CommandConnection(
-            ClientSocket socket, CommandGateway gateway, Logins logins, ArrivalMemory memory, Function<Runnable, Backlog> backlogs, Executor executor) {
+            ClientSocket socket,
+            CommandGateway gateway,
+            Logins logins,
+            ArrivalMemory memory,
+            Function<Runnable, Backlog> backlogs,
+            Executor executor) {
         this.socket = socket;
         this.channel = socket.channel();
         this.login = new ConnectionLogin(socket, logins);
         this.executor = executor;
         Events events = new Events();
         this.frames = new IncomingFrames(channel, memory, events);
-        this.output = new OutgoingBytes(channel, backlogs.apply(() -> execute(this::evict)), () -> execute(frames::resume));
+        this.output =
+                new OutgoingBytes(channel, backlogs.apply(() -> execute(this::evict)), () -> execute(frames::resume));
         this.protocol = gateway.connected(this);
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW));
         channel.pipeline().addLast(frames, events);

@@ -97,14 +97,17 @@ public final class OutgoingBytes {
         if (last == null || last.bytes.writableBytes() < size) {
             try {
                 last = new Chunk(channel.alloc().ioBuffer(Math.max(size, nextChunkBytes)));
-            } catch (OutOfMemoryError e) { // direct memory has a limit of its own, and the caller is another client's thread
+            } catch (
+                    OutOfMemoryError
+                            e) { // direct memory has a limit of its own, and the caller is another client's thread
                 hasEnded = true;
                 onLoop(() -> channel.pipeline().fireExceptionCaught(e));
                 return null;
             }
             chunks.add(last);
             // A frame is not divided, so a buffer has room for several frames, or for exactly one.
-            nextChunkBytes = size > CHUNK_BYTES_MAX / 4 ? CHUNK_BYTES_MIN : Math.min(CHUNK_BYTES_MAX, 4 * nextChunkBytes);
+            nextChunkBytes =
+                    size > CHUNK_BYTES_MAX / 4 ? CHUNK_BYTES_MIN : Math.min(CHUNK_BYTES_MAX, 4 * nextChunkBytes);
         }
         if (!isDue) {
             isDue = true;

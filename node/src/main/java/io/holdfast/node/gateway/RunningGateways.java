@@ -40,7 +40,13 @@ public final class RunningGateways implements Closeable {
         if (gateway instanceof RequestGateway requests) {
             new GatewayConnection(socket, requests, logins, rates, arrivals, context.executor());
         } else {
-            new CommandConnection(socket, (CommandGateway) gateway, logins, arrivals, context.subjects()::openBacklog, context.executor());
+            new CommandConnection(
+                    socket,
+                    (CommandGateway) gateway,
+                    logins,
+                    arrivals,
+                    context.subjects()::openBacklog,
+                    context.executor());
         }
     }
 

@@ -5,22 +5,22 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.live.LiveBus;
-import io.holdfast.node.request.NodeMetrics;
-import io.holdfast.node.router.Router;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.router.Router;
 import io.holdfast.node.security.AccessGuard;
 import io.holdfast.node.security.AuditLog;
 import io.holdfast.node.security.UserAuthenticator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** What gateways see of a node that has no users and no topics. Its connections are embedded channels, and its tasks run at once. */
 public final class EmbeddedGateways {

@@ -43,7 +43,8 @@ class GreetingTest {
 
     @Test
     void shouldWaitForAHandshakeThatTheClientHasBegun() throws Exception {
-        channel.pipeline().addLast(new OptionalSslHandler(SslContextBuilder.forClient().build()));
+        channel.pipeline()
+                .addLast(new OptionalSslHandler(SslContextBuilder.forClient().build()));
 
         greetAndWait((byte) 22);
 

@@ -130,8 +130,8 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
         try {
             List<RecordHeader> headers = block == null ? List.of() : NatsHeaders.parse(block);
             acknowledge(); // before the client's own copy of the message, as in nats-server
-            known.publish(
-                    new LiveMessage(subject, replyTo, new LogRecord(System.currentTimeMillis(), null, payload, headers)));
+            known.publish(new LiveMessage(
+                    subject, replyTo, new LogRecord(System.currentTimeMillis(), null, payload, headers)));
         } catch (Refusal e) {
             known.refuse(e, NatsErrors.ofPublish(subject.toString(), e));
         }

@@ -53,7 +53,8 @@ public final class NatsGateway implements CommandGateway {
     /** Nodes that do not answer stay in the list: if this node is cut off, its clients need them. */
     private ServerInfo describe(boolean isDraining) {
         Catalog catalog = gateway.catalog();
-        String own = Objects.requireNonNull(gateway.config().advertised().gateways().get(NAME));
+        String own =
+                Objects.requireNonNull(gateway.config().advertised().gateways().get(NAME));
         List<String> others = catalog.nodes().stream()
                 .filter(node -> node.id() != catalog.nodeId())
                 .flatMap(node -> Stream.ofNullable(node.gatewayAddresses().get(NAME)))

@@ -87,7 +87,8 @@ class NatsConnectionTest {
 
         assertThat(client.info).startsWith("INFO {").contains("\"max_payload\":1048576", "\"headers\":true");
         assertThat(client.say("SUB a 1|SUB a 1|PUB a r 1|x|SUB a..b 2|PUB a.* 0||UNSUB 9|PING|"))
-                .isEqualTo("+OK|+OK|+OK|MSG a 1 r 1|x|-ERR 'Invalid Subject'|-ERR 'Invalid Publish Subject'|+OK|+OK|PONG|");
+                .isEqualTo(
+                        "+OK|+OK|+OK|MSG a 1 r 1|x|-ERR 'Invalid Subject'|-ERR 'Invalid Publish Subject'|+OK|+OK|PONG|");
     }
 
     @Test
@@ -140,7 +141,8 @@ class NatsConnectionTest {
         assertThat(client.say("SUB > 1|PUB a\rb 0||HPUB a 3 3|abc|PING|").split("\\|"))
                 .satisfiesExactly(
                         line -> assertThat(line)
-                                .startsWith("-ERR 'Permissions Violation for Publish to \"a?b\": Invalid Publish Subject"),
+                                .startsWith(
+                                        "-ERR 'Permissions Violation for Publish to \"a?b\": Invalid Publish Subject"),
                         line -> assertThat(line).startsWith("-ERR 'Permissions Violation for Publish to \"a\": begin"),
                         line -> assertThat(line).isEqualTo("PONG"));
     }
