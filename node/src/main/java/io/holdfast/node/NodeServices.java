@@ -35,7 +35,6 @@ import io.holdfast.node.security.UserOperations;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
 /** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
@@ -48,7 +47,6 @@ final class NodeServices {
     private final LogServices log;
     private final Router router;
     private final RunningGateways gateways;
-    private final Duration shutdownTimeout;
 
     NodeServices(NodeFoundation base, NodeGroups groups, ClusterState state, Steps steps) throws IOException {
         NodeConfig config = base.config;
@@ -95,7 +93,6 @@ final class NodeServices {
         LiveBus bus = new LiveBus(config.live(), base.registry);
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
-        shutdownTimeout = config.shutdownTimeout();
         GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router);
         Logins logins = security.logins();
         gateways = steps.started(
@@ -112,7 +109,7 @@ final class NodeServices {
     /** Refuses new writes from now on, so that clients send them to other nodes. Stores the accepted messages of subjects first. */
     void drain() {
         gateways.drain();
-        router.drain(shutdownTimeout.dividedBy(2));
+        router.drain();
         log.drain();
     }
 }

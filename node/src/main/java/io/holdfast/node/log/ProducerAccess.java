@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * needs no metadata. A producer without a name belongs to the user who sends its first batch to a partition. The partition remembers that user.
  */
 final class ProducerAccess {
+    /** Stands for all nodes. A node stores the messages of many users as one producer, which no user may continue. */
+    private static final long NODES = 1;
+
     private final AccessControl access;
 
     ProducerAccess(AccessControl access) {
@@ -36,12 +39,17 @@ final class ProducerAccess {
      */
     long check(RequestContext context, @Nullable Sequence sequence) {
         Principal principal = context.principal();
-        if (sequence == null || !access.isEnforced() || principal.isNode()) {
+        if (sequence == null || !access.isEnforced()) {
             return 0;
         }
         long id = sequence.getProducerId();
         if (id < ProducerIdSpace.NAMED_FROM) {
-            return MessageId.of(principal.name().getBytes(UTF_8)).high();
+            return principal.isNode()
+                    ? NODES
+                    : MessageId.of(principal.name().getBytes(UTF_8)).high();
+        }
+        if (principal.isNode()) {
+            return 0;
         }
         String name = sequence.getProducerName();
         boolean isProved = NamedProducers.id(name) == id;

@@ -35,6 +35,8 @@ public final class Router implements AutoCloseable {
     /** Credentials expire without a change of the metadata, so sessions check them again in each period. */
     private static final long PERIOD_MS = 5_000;
 
+    private static final long DRAIN_SECONDS_MAX = 5;
+
     final NodeContext node;
     final LiveBus bus;
     final UserRates rates;
@@ -59,16 +61,23 @@ public final class Router implements AutoCloseable {
                 bus,
                 rates,
                 HomeLog.of(node, log),
-                new MetadataRefresh(node.state(), node.metadata(), node.executor())::refreshed);
+                new MetadataRefresh(node.state(), node.metadata(), node.executor())::refreshed,
+                Timer.of(node.timer(), node.executor()));
     }
 
     /** @param refresh makes the node's metadata current */
-    Router(NodeContext node, LiveBus bus, UserRates rates, HomeLog log, Supplier<CompletableFuture<Void>> refresh) {
+    Router(
+            NodeContext node,
+            LiveBus bus,
+            UserRates rates,
+            HomeLog log,
+            Supplier<CompletableFuture<Void>> refresh,
+            Timer timer) {
         ClusterState state = node.state();
         this.node = node;
         this.bus = bus;
         this.rates = rates;
-        timer = Timer.of(node.timer(), node.executor());
+        this.timer = timer;
         metrics = new RouterMetrics(node.metrics().registry());
         writer = new HomeWriter(new TopicWriter.Resources(
                 id -> state.image().topic(id),
@@ -144,12 +153,12 @@ public final class Router implements AutoCloseable {
 
     /**
      * Refuses new subscriptions, awaited messages, and messages with a home. Blocks until the earlier messages are stored, for at most
-     * {@code timeout}. The node must still accept writes meanwhile.
+     * 5 s. The node must still accept writes meanwhile.
      */
-    public void drain(Duration timeout) {
+    public void drain() {
         isDraining = true;
         try {
-            writer.drain().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            writer.drain().get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
