@@ -54,6 +54,22 @@ class ConsoleRecordsIT extends HealthyCluster {
     }
 
     @Test
+    void shouldShowTheSubjectOfARecordThatItHasProduced() {
+        client.topics().create("shop", 1, 1);
+        browser.go("topics/shop");
+        browser.click("Produce");
+        browser.type("subject", "orders.eu.created");
+        browser.click("Produce");
+        browser.see("Stored on a majority");
+        browser.click("Close");
+
+        browser.go("topics/shop/records");
+
+        browser.see("0@0");
+        assertThat(browser.texts(".row .value")).singleElement().asString().startsWith("orders.eu.created");
+    }
+
+    @Test
     void shouldIndentJsonWithoutChangingIt() {
         client.topics().create("json", 1, 1);
         try (Producer producer = client.newProducer()) {

@@ -31,12 +31,14 @@ class ConsoleValuesIT extends HealthyCluster {
 
             browser.type("retainFor", "2 weeks");
             browser.type("retainBytes", "0");
-            browser.see("--retain-for '2 weeks' --retain-bytes 0");
+            browser.type("subjects", "audit.>  logins.*");
+            browser.see("--subjects 'audit.>,logins.*' --retain-for '2 weeks' --retain-bytes 0");
             browser.click("Change");
             RunningCluster.await("the change", RunningCluster.PATIENCE, () -> config().retainFor() != null);
         }
         assertThat(config().retainFor()).isEqualTo(Duration.ofDays(14));
         assertThat(config().retainBytes()).isZero();
+        assertThat(config().subjects()).containsExactly("audit.>", "logins.*");
     }
 
     private static TopicConfig config() {
