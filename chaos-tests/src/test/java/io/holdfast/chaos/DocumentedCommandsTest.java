@@ -25,7 +25,7 @@ import picocli.CommandLine.ParameterException;
 
 /** The commands in the documentation exist, with their options and values. */
 class DocumentedCommandsTest {
-    private static final Pattern COMMAND = Pattern.compile("^ {4}(?:.*?[ /])?holdfast ([a-z][^|#>]*)");
+    private static final Pattern COMMAND = Pattern.compile("^ {4}(?:.*?[ /])?holdfast ([a-z](?:'[^']*'|[^|#>&])*)");
     private static final Pattern NAMED = Pattern.compile("`(?:\\./)?holdfast\\s([a-z-]+)(?:\\s([a-z][a-z-]*))?");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
     private static final Pattern OTHER_PROGRAM = Pattern.compile("\\b(helm|docker|kubectl|systemctl|apt)\\b");

@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.text.Printable;
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -27,6 +28,19 @@ public final class Output {
     /** Writes directly to the standard output of the process, so that errors have a reason. */
     static void useDescriptor() {
         descriptor = new FileOutputStream(FileDescriptor.out);
+    }
+
+    /** Whether a person reads the output. From Java 22 on, a process can have a console without a terminal. */
+    static boolean isTerminal() {
+        Console console = System.console();
+        if (console == null || descriptor == null) {
+            return false;
+        }
+        try {
+            return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
     }
 
     /** Prints one line. Line feeds and other control characters in the text are escaped. */

@@ -1,12 +1,7 @@
 package io.holdfast.cli;
 
-import io.holdfast.cli.input.CsvInput;
-import io.holdfast.cli.input.CsvOptions;
 import io.holdfast.cli.input.Destination;
-import io.holdfast.cli.input.JsonInput;
 import io.holdfast.cli.input.LineFailures;
-import io.holdfast.cli.input.LineForm;
-import io.holdfast.cli.input.RawInput;
 import io.holdfast.cli.input.RecordInput;
 import io.holdfast.cli.input.RecordInput.Entry;
 import io.holdfast.client.HoldfastClient;
@@ -17,20 +12,16 @@ import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.RecordHeader;
-import io.holdfast.subject.InvalidSubjectException;
-import io.holdfast.subject.Subject;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,17 +43,8 @@ import picocli.CommandLine.Spec;
                     + " been stored."
         })
 final class ProduceCommand implements Callable<Integer> {
-    /** The most that a record can have, whatever the settings of the cluster. */
-    private static final int RECORD_BYTES_MAX = 32 << 20;
-
     private static final long TIMEOUT_SECONDS_MAX = Duration.ofDays(365).toSeconds();
     private static final int PRIORITY_MAX = 9;
-
-    enum Input {
-        raw,
-        json,
-        csv
-    }
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -81,60 +63,17 @@ final class ProduceCommand implements Callable<Integer> {
     @Nullable
     Path file;
 
-    @Option(
-            names = {"-i", "--input"},
-            defaultValue = "raw",
-            description = {
-                "raw: each line is a value, byte for byte, without its line feed. A carriage return is part of the"
-                        + " value.",
-                "json: each line is a record as the HTTP API takes it, such as {\"key\": \"a\", \"value\": {\"n\": 1}},"
-                        + " or as consume -o json prints it. Its topic, partition and offset are ignored.",
-                "csv: each row becomes a JSON object of strings. The first row names the columns.",
-                "Default: ${DEFAULT-VALUE}."
-            })
-    Input input = Input.raw;
-
     @Mixin
-    CsvOptions csv = new CsvOptions();
-
-    @Option(
-            names = {"-k", "--key"},
-            paramLabel = "KEY",
-            description = "Key of every record. All records then go to one partition, in order.")
-    @Nullable
-    String key;
+    InputOptions input = new InputOptions();
 
     @Option(
             names = "--subject",
             paramLabel = "SUBJECT",
+            converter = SubjectArguments.Name.class,
             description = "Subject of every record, such as orders.eu.created. Records without a key then go to one"
                     + " partition, in order.")
     @Nullable
     String subject;
-
-    @Option(
-            names = "--key-separator",
-            converter = Arguments.Separator.class,
-            paramLabel = "TEXT",
-            description =
-                    "Text that separates the key from the value in each line. A line without it fails, unless --key is given.")
-    @Nullable
-    String separator;
-
-    @Option(
-            names = "--delete",
-            description = "Each line of text is a key, sent without a value. In a compacted topic this deletes the"
-                    + " earlier records of the key.")
-    boolean delete;
-
-    @Option(
-            names = "--id-separator",
-            converter = Arguments.Separator.class,
-            paramLabel = "TEXT",
-            description = "Text that separates the message id from the rest of each line. The topic needs a"
-                    + " --dedup-window.")
-    @Nullable
-    String idSeparator;
 
     @Option(
             names = {"-p", "--partition"},
@@ -209,7 +148,7 @@ final class ProduceCommand implements Callable<Integer> {
         IOException unreadable = null;
         try (InputStream in = file == null ? System.in : TextFile.open(file);
                 HoldfastClient client = connect.connect()) {
-            if (idSeparator != null) {
+            if (input.idSeparator != null) {
                 checkDedupWindow(client);
             }
             try (Producer producer = client.newProducer(settings)) {
@@ -237,34 +176,7 @@ final class ProduceCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
-        if (input == Input.json && (delete || key != null || separator != null || idSeparator != null)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--input json cannot be combined with --key, --key-separator, --id-separator or --delete");
-        }
-        if (input == Input.csv && (delete || separator != null || idSeparator != null)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--input csv cannot be combined with --key-separator, --id-separator or --delete: see --key-column");
-        }
-        if (input != Input.csv && csv.isUsed()) {
-            throw new ParameterException(
-                    spec.commandLine(), "--key-column, --columns and --csv-separator need --input csv");
-        }
-        if (key != null && csv.hasKeyColumn()) {
-            throw new ParameterException(spec.commandLine(), "give --key or --key-column, not both");
-        }
-        if (delete && (key != null || separator != null)) {
-            throw new ParameterException(
-                    spec.commandLine(), "with --delete each line is a key: leave out --key and --key-separator");
-        }
-        if (subject != null) {
-            try {
-                Subject.parse(subject);
-            } catch (InvalidSubjectException e) {
-                throw new ParameterException(spec.commandLine(), "--subject: " + e.getMessage());
-            }
-        }
+        input.check(spec.commandLine());
         if (priority != null && priority > PRIORITY_MAX) {
             throw new ParameterException(spec.commandLine(), "choose a --priority from 0 to 9, not " + priority);
         }
@@ -287,14 +199,9 @@ final class ProduceCommand implements Callable<Integer> {
 
     private RecordInput records(InputStream in, Producer producer) throws IOException {
         String source = file == null ? "the input" : file.toString();
-        Destination to =
-                new Destination(topic, partition, () -> Math.min(RECORD_BYTES_MAX, producer.recordBytesMax(topic)));
-        Consumer<String> warnings = warning -> progress.done("warning: " + warning);
-        return switch (input) {
-            case raw -> new RawInput(in, source, new LineForm(key, separator, idSeparator, delete), to, warnings);
-            case json -> new JsonInput(in, source, to, ZoneId.systemDefault(), warnings);
-            case csv -> new CsvInput(in, source, csv, key, to);
-        };
+        Destination to = new Destination(
+                topic, partition, () -> Math.min(Destination.RECORD_BYTES_MAX, producer.recordBytesMax(topic)));
+        return input.records(in, source, to, warning -> progress.done("warning: " + warning));
     }
 
     private void sendAll(RecordInput records, Producer producer) throws IOException {

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.text.Printable;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Prints records, each with a newline after it: the value's bytes as they are, or a JSON object. */
 final class RecordPrinter {
@@ -40,7 +42,11 @@ final class RecordPrinter {
 
     /** Prints a record, now or with {@link #flush}. */
     void print(ReceivedRecord record) {
-        byte[] bytes = form == Form.json ? json(record) : record.value();
+        line(form == Form.json ? json(RecordText.json(record)) : record.value());
+    }
+
+    /** Prints bytes and a newline, now or with {@link #flush}. */
+    void line(byte @Nullable [] bytes) {
         if (bytes != null) {
             buffer.writeBytes(bytes);
         }
@@ -50,9 +56,9 @@ final class RecordPrinter {
         }
     }
 
-    private static byte[] json(ReceivedRecord record) {
+    static byte[] json(ObjectNode object) {
         try {
-            return Printable.of(new String(JSON.writeValueAsBytes(RecordText.json(record)), UTF_8))
+            return Printable.of(new String(JSON.writeValueAsBytes(object), UTF_8))
                     .getBytes(UTF_8);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e); // it is a tree of text and numbers

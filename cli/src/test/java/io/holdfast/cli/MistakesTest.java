@@ -107,6 +107,15 @@ class MistakesTest {
         "produce t --key-separator=, separator",
         "consume t --queue g --until latest, queue seek",
         "consume t --queue g --from earliest, queue seek",
+        "subscribe orders., in quotes",
+        "subscribe a.>.b, last token",
+        "subscribe a --live --last, only new messages",
+        "subscribe a --from 1h --last, not both",
+        "subscribe a --from @5, one partition",
+        "publish a.* x, only in filters",
+        "publish a x -H trace, NAME=VALUE",
+        "publish a x -i json, standard input",
+        "request a x --timeout 1h, 10 minutes",
         "consume t -o xml, json"
     })
     void shouldSayWhatIsAllowed(String line, String allowed) {

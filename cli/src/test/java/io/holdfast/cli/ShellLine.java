@@ -15,11 +15,11 @@ import java.util.stream.IntStream;
  * A command as the documentation shows it, possibly after {@code seq} or {@code echo} and a pipe.
  *
  * @param input what the pipe delivers
- * @param arguments the words after {@code holdfast}, up to a comment or a redirection
+ * @param arguments the words after {@code holdfast}, up to a comment, a redirection or a pipe
  */
 record ShellLine(String input, List<String> arguments) {
     private static final Pattern LINE = Pattern.compile(
-            "^ *(?:seq (?<count>\\d+) \\| |echo \"(?<text>[^\"]*)\" \\| )?(?:\\./)?holdfast (?<arguments>[^#>]+)");
+            "^ *(?:seq (?<count>\\d+) \\| |echo \"(?<text>[^\"]*)\" \\| )?(?:\\./)?holdfast (?<arguments>(?:'[^']*'|[^#>|&])+)");
 
     private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\S)+");
     private static final Pattern LEASE = Pattern.compile("\"lease\":\\s*\"([^\"]+)\"");
@@ -47,6 +47,11 @@ record ShellLine(String input, List<String> arguments) {
                         .results()
                         .map(word -> word.group().replace("'", ""))
                         .toList());
+    }
+
+    /** Whether it subscribes, and then runs until Ctrl-C. */
+    boolean waitsForMessages() {
+        return List.of("subscribe", "reply").contains(arguments.get(0)) && !arguments.contains("-n");
     }
 
     /** The same command with further arguments. */

@@ -15,25 +15,38 @@ import org.jspecify.annotations.Nullable;
  * @param subject tokens with dots between them, such as {@code orders.eu.created}
  * @param key chooses the partition in the home of the subject; null: the subject chooses it
  * @param replyTo the subject to which a receiver sends its reply; null for none
+ * @param timestampMs when the event happened, in milliseconds since 1970
  */
 public record Message(
         String subject,
         byte @Nullable [] key,
         byte @Nullable [] value,
         List<RecordHeader> headers,
-        @Nullable String replyTo) {
+        @Nullable String replyTo,
+        long timestampMs) {
 
     /** @throws IllegalArgumentException if a subject is invalid */
-    public Message {
+    public Message( // not compact, which would lose the annotations of the arrays in Java 17
+            String subject,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            List<RecordHeader> headers,
+            @Nullable String replyTo,
+            long timestampMs) {
         Subject.parse(subject);
         if (replyTo != null) {
             Subject.parse(replyTo);
         }
-        headers = List.copyOf(headers);
+        this.subject = subject;
+        this.key = key;
+        this.value = value;
+        this.headers = List.copyOf(headers);
+        this.replyTo = replyTo;
+        this.timestampMs = timestampMs;
     }
 
     public static Message of(String subject, byte @Nullable [] value) {
-        return new Message(subject, null, value, List.of(), null);
+        return new Message(subject, null, value, List.of(), null, System.currentTimeMillis());
     }
 
     /** A message whose value is a text in UTF-8. */
@@ -42,18 +55,18 @@ public record Message(
     }
 
     public Message withKey(byte @Nullable [] key) {
-        return new Message(subject, key, value, headers, replyTo);
+        return new Message(subject, key, value, headers, replyTo, timestampMs);
     }
 
     /** Adds a header whose value is a text in UTF-8. */
     public Message withHeader(String name, String text) {
         List<RecordHeader> more = new ArrayList<>(headers);
         more.add(new RecordHeader(name, text.getBytes(UTF_8)));
-        return new Message(subject, key, value, more, replyTo);
+        return new Message(subject, key, value, more, replyTo, timestampMs);
     }
 
     public Message withReplyTo(@Nullable String replyTo) {
-        return new Message(subject, key, value, headers, replyTo);
+        return new Message(subject, key, value, headers, replyTo, timestampMs);
     }
 
     /** Sets the message id. A home with a dedup window stores only the first message with this id, so it is safe to publish it again. */

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.SubjectMessages;
 import io.holdfast.v1.MessageResult;
@@ -116,17 +118,32 @@ final class MessageSender {
         PublishMessagesRequest.Builder builder = PublishMessagesRequest.newBuilder();
         call.forEach(message -> builder.addRecords(message.record));
         PublishMessagesRequest request = builder.build();
-        List<MessageResult> results = calls.call(
-                        false,
-                        null,
-                        channel -> SubjectServiceGrpc.newBlockingStub(channel)
-                                .withDeadlineAfter(calls.timeout().toNanos(), TimeUnit.NANOSECONDS)
-                                .publishMessages(request))
-                .getResultsList();
+        List<MessageResult> results = calls.call(false, null, channel -> {
+            try {
+                return SubjectServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(calls.timeout().toNanos(), TimeUnit.NANOSECONDS)
+                        .publishMessages(request)
+                        .getResultsList();
+            } catch (StatusRuntimeException e) {
+                throw explained(e, request.getSerializedSize());
+            }
+        });
         if (results.size() != call.size()) {
             throw new IllegalStateException(results.size() + " results for " + call.size() + " messages");
         }
         return results;
+    }
+
+    /** A message that is sent before the client knows the limits of the nodes can be too large for gRPC, which gives no details. */
+    static RuntimeException explained(StatusRuntimeException failure, int requestBytes) {
+        boolean isTooLarge = requestBytes > CALL_BYTES_MAX
+                && failure.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
+                && GrpcErrors.of(failure).details().isEmpty();
+        return isTooLarge
+                ? HoldfastException.notApplied(
+                        ErrorReason.RECORD_TOO_LARGE,
+                        "split the message: the nodes do not take one of " + requestBytes + " bytes")
+                : failure;
     }
 
     /** Without a cluster, each call takes the whole timeout. Messages that have waited so long do not get a call of their own. */

@@ -134,7 +134,9 @@ public final class Subjects {
                         .getReply();
             } catch (StatusRuntimeException e) {
                 HoldfastException failure = GrpcErrors.of(e);
-                throw failure.reason() == ErrorReason.DEADLINE_EXPIRED ? failure : e; // no second attempt
+                throw failure.reason() == ErrorReason.DEADLINE_EXPIRED
+                        ? failure // no second attempt
+                        : MessageSender.explained(e, request.getSerializedSize());
             }
         });
         return SubjectMessages.fromProto(

@@ -8,9 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the records of an input go.
  *
+ * @param topic empty for messages to a subject
  * @param recordBytesMax the topic's limit. It may wait for the cluster, so it is asked only for input above {@link #SMALL_BYTES}
  */
 public record Destination(String topic, @Nullable Integer partition, IntSupplier recordBytesMax) {
+    /** The most that a record can have, whatever the settings of the cluster. */
+    public static final int RECORD_BYTES_MAX = 32 << 20;
+
     /** Input of this size is read whatever the limit. The producer then checks the record. */
     static final int SMALL_BYTES = 1 << 16;
 
@@ -20,7 +24,7 @@ public record Destination(String topic, @Nullable Integer partition, IntSupplier
 
     /** @param size such as {@code it has 5 bytes} */
     String tooLarge(String size) {
-        return "split the record: " + size + ", but topic '" + topic + "' takes records of at most "
-                + recordBytesMax.getAsInt() + " bytes";
+        return "split the record: " + size + ", but " + (topic.isEmpty() ? "a cluster" : "topic '" + topic + "'")
+                + " takes records of at most " + recordBytesMax.getAsInt() + " bytes";
     }
 }

@@ -15,6 +15,7 @@ final class PrintedRecord {
             "partition",
             "offset",
             "append_time",
+            "last_value",
             "lease",
             "delivery",
             "failures",

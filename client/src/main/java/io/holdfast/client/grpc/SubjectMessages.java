@@ -21,8 +21,8 @@ public final class SubjectMessages {
     private SubjectMessages() {}
 
     public static Record toProto(Message message) {
-        ProducerRecord content = new ProducerRecord(
-                "", null, message.key(), message.value(), message.headers(), System.currentTimeMillis());
+        ProducerRecord content =
+                new ProducerRecord("", null, message.key(), message.value(), message.headers(), message.timestampMs());
         return RecordMessages.toProto(content).toBuilder()
                 .setSubject(message.subject())
                 .setReplyTo(Objects.requireNonNullElse(message.replyTo(), ""))
