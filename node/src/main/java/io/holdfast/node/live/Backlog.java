@@ -8,6 +8,9 @@ public final class Backlog implements AutoCloseable {
     /** The node's budget is reserved in such steps, so that most messages do not touch it. */
     private static final long STEP_BYTES = 2 << 10;
 
+    /** A smaller backlog never counts as far behind. */
+    private static final long SHARE_FROM_BYTES = 16 << 10;
+
     /** Publishers do not wait for a subscriber that has read nothing for this time. */
     static final long PROGRESS_NANOS = 1_000_000_000;
 
@@ -21,6 +24,8 @@ public final class Backlog implements AutoCloseable {
     private long reserved;
     private long dropped;
     private boolean isClosed;
+    /** It is one of the backlogs that divide the budget among them. */
+    private boolean hasShare;
 
     /** It has lost messages, and has not been empty since. */
     private volatile boolean isSlow;
@@ -54,7 +59,8 @@ public final class Backlog implements AutoCloseable {
         }
         long needed = Math.max(reserved, roundedUp(pending + bytes));
         if (needed > reserved && !budget.grow(reserved, needed, isSlow)) {
-            isSlow = true;
+            isSlow = pending > 0;
+            setReserved(reserved);
             countDropped(1);
             return false;
         }
@@ -72,7 +78,11 @@ public final class Backlog implements AutoCloseable {
 
     private void setReserved(long bytes) {
         reserved = bytes;
-        pauseMs = pauseFor(2 * budget.fill(bytes) - 1); // from half of its share on
+        if (hasShare != (bytes > SHARE_FROM_BYTES && !isSlow)) {
+            hasShare = !hasShare;
+            budget.addShares(hasShare ? 1 : -1);
+        }
+        pauseMs = hasShare ? pauseFor(2.0 * bytes / budget.shareBytes() - 1) : 0; // from half of its share on
     }
 
     /** @param excess 0 where publishers begin to pause, and 1 where they pause longest */
@@ -126,7 +136,10 @@ public final class Backlog implements AutoCloseable {
     }
 
     void evict() {
-        isSlow = true;
+        synchronized (this) {
+            isSlow = pending > 0;
+            setReserved(reserved);
+        }
         discard.run();
     }
 

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  *
  * <ul>
  *   <li>Three quarters are shared. A backlog can grow to twice of what is free there, so large backlogs stop growing first.
- *   <li>The last quarter is only for small backlogs that have lost nothing.
+ *   <li>The next eighth is for bursts of backlogs that have lost nothing, and the last eighth only for the small ones among them.
  *   <li>When the shared part is scarce, the largest backlogs without progress must discard their messages.
  * </ul>
  */
@@ -32,8 +32,8 @@ final class BacklogBudget {
     private final LongSupplier nanos;
     private final Set<Backlog> backlogs = ConcurrentHashMap.newKeySet();
     private final AtomicLong used = new AtomicLong();
-    /** The number of backlogs that are not small. */
-    private final AtomicInteger large = new AtomicInteger();
+    /** The number of backlogs that have much pending, and lose nothing. */
+    private final AtomicInteger shares = new AtomicInteger();
 
     private final AtomicLong reclaimedNanos;
 
@@ -76,30 +76,30 @@ final class BacklogBudget {
         do {
             before = used.get();
             after = before + to - from;
-            if (mayUseAll ? after > limits.nodeBytesMax() : to > 2 * (sharedBytes - after)) {
+            if (mayUseAll ? after > limits.nodeBytesMax() : to > allowedBytes(after, isSlow)) {
                 return false;
             }
         } while (!used.compareAndSet(before, after));
-        if (from <= SMALL_BYTES && to > SMALL_BYTES) {
-            large.incrementAndGet();
-        }
         return true;
+    }
+
+    private long allowedBytes(long usedBytes, boolean isSlow) {
+        long shared = 2 * (sharedBytes - usedBytes);
+        return isSlow ? shared : Math.max(shared, (limits.nodeBytesMax() / 8 * 7 - usedBytes) / 2);
     }
 
     void shrink(long from, long to) {
         used.addAndGet(to - from);
-        if (from > SMALL_BYTES && to <= SMALL_BYTES) {
-            large.decrementAndGet();
-        }
     }
 
-    /** The part of its share that a backlog of this size uses; about 1 when it begins to drop. */
-    double fill(long bytes) {
-        if (bytes <= SMALL_BYTES) {
-            return 0;
-        }
-        long share = Math.min(sharedBytes / Math.max(1, large.get()), 2 * (sharedBytes - used.get()));
-        return (double) bytes / Math.max(1, Math.min(share, limits.subscriberBytesMax()));
+    void addShares(int count) {
+        shares.addAndGet(count);
+    }
+
+    /** About the size at which a backlog begins to drop, if all that have a share grow alike. At least 1. */
+    long shareBytes() {
+        long share = Math.min(sharedBytes / Math.max(1, shares.get()), allowedBytes(used.get(), false));
+        return Math.max(1, Math.min(share, limits.subscriberBytesMax()));
     }
 
     /** The caller must not hold the lock of a backlog. */

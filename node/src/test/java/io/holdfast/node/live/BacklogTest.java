@@ -75,6 +75,32 @@ class BacklogTest {
     }
 
     @Test
+    void shouldLeaveRoomForBurstsBesideManySubscribersThatReadSlowly() {
+        List<Backlog> slow = IntStream.range(0, 1_000).mapToObj(i -> open()).toList();
+        for (int i = 0; i < 100; i++) {
+            slow.forEach(backlog -> backlog.offer(16 * KIB));
+            slow.forEach(backlog -> backlog.release(KIB));
+        }
+        Backlog fast = open();
+
+        for (int i = 0; i < 64; i++) {
+            assertThat(fast.offer(16 * KIB)).isTrue();
+        }
+
+        assertThat(fast.pauseMs()).isZero();
+    }
+
+    @Test
+    void shouldNotTakeAnEmptyBacklogForSlowAfterOneMessageDidNotFit() {
+        IntStream.range(0, 200).forEach(i -> fill(open()));
+        Backlog fast = open();
+
+        assertThat(fast.offer(100 * MIB)).isFalse();
+
+        assertThat(fast.offer(MIB)).isTrue();
+    }
+
+    @Test
     void shouldTakeScarceMemoryBackFromTheLargestSubscriberWithoutProgress() {
         List<String> discarded = new ArrayList<>();
         Backlog reading = budget.open(() -> discarded.add("reading"));
