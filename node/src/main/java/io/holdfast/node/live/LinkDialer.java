@@ -41,6 +41,9 @@ final class LinkDialer {
     private @Nullable Attempt attempt;
     private @Nullable Future<?> retry;
     private long retryMs = RETRY_MS_MIN;
+    /** During an attempt, whose failure may then be outdated. */
+    private boolean wasInvited;
+
     private boolean isClosed;
 
     /** @param channels opens a new channel to the node */
@@ -62,6 +65,7 @@ final class LinkDialer {
     /** Begins an attempt, unless a stream is open or opening. */
     synchronized void dialNow() {
         retryMs = RETRY_MS_MIN;
+        wasInvited = attempt != null;
         if (attempt == null) {
             dialAfter(0);
         }
@@ -104,7 +108,9 @@ final class LinkDialer {
         if (wasLinked) {
             retryMs = RETRY_MS_MIN;
         }
-        dialAfter(status.getCode() == Status.Code.UNIMPLEMENTED ? RETRY_MS_UNSUPPORTED : retryMs);
+        boolean isUnsupported = status.getCode() == Status.Code.UNIMPLEMENTED && !wasInvited;
+        wasInvited = false;
+        dialAfter(isUnsupported ? RETRY_MS_UNSUPPORTED : retryMs);
         retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
     }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public final class LiveLinks implements AutoCloseable {
     private final Map<Integer, Member> members = new ConcurrentHashMap<>();
     private final Runnable watcher = this::onChange;
     private final Future<?> ticks;
+    private final AtomicBoolean isTickWaiting = new AtomicBoolean();
     /** The nodes that {@link #members} follows. */
     private volatile Map<Integer, NodeRow> followed = Map.of();
     /** Guarded by this object. */
@@ -59,24 +61,25 @@ public final class LiveLinks implements AutoCloseable {
         server.addOnEventLoops(new Service());
         state.watch(watcher);
         follow();
-        ticks = node.timer()
-                .scheduleWithFixedDelay(
-                        () -> {
-                            if (!members.isEmpty()) {
-                                node.executor().execute(bus.peers::tick);
-                            }
-                        },
-                        TICK_MS,
-                        TICK_MS,
-                        TimeUnit.MILLISECONDS);
+        ticks = node.timer().scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         for (int second = 0; second < START_SECONDS_MAX; second++) {
             bus.announced().join();
         }
     }
 
+    /** Ticks that have waited must not run in a row: they would take a pause of this node for the silence of others. */
+    private void tick() {
+        if (!members.isEmpty() && isTickWaiting.compareAndSet(false, true)) {
+            node.executor().execute(() -> {
+                isTickWaiting.set(false);
+                bus.peers.tick();
+            });
+        }
+    }
+
     private void onChange() {
         if (!state.image().nodes().equals(followed)) {
-            follow();
+            node.executor().execute(this::follow);
         }
     }
 

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Connections to the internal ports of other nodes, one per address, created when they are first needed. Any thread. */
 public final class NodeChannels implements Closeable {
     private static final int MESSAGE_BYTES_MAX = 80 << 20;
+    /** As on the node port. A fixed window needs no pings to measure the connection. */
+    private static final int OWN_WINDOW_BYTES = 4 << 20;
 
     /** Each call names the caller's cluster in this header. */
     public static final Metadata.Key<String> CLUSTER_ID =
@@ -56,7 +58,10 @@ public final class NodeChannels implements Closeable {
 
     /** A connection of its own, which the caller must shut down. Its callbacks run on its event loop, and must not block. */
     public ManagedChannel open(String address) {
-        return builder(target(address)).directExecutor().build();
+        return builder(target(address))
+                .directExecutor()
+                .flowControlWindow(OWN_WINDOW_BYTES)
+                .build();
     }
 
     private Target target(String address) {
