@@ -88,7 +88,7 @@ public final class EmbeddedCluster extends RunningCluster {
     }
 
     /** Stops a node as an operator would, and starts it again. */
-    void restart(int nodeId) {
+    public void restart(int nodeId) {
         stop(nodeId);
         start(nodeId);
     }

@@ -48,6 +48,7 @@ class ArchitectureTest {
             "io.holdfast.node.live.LiveReceiver",
             "io.holdfast.node.log.RecordConversion",
             "io.holdfast.node.peer.GrpcFutures",
+            "io.holdfast.node.pubsub.Follower",
             "io.holdfast.node.request.ApiService",
             "io.holdfast.node.request.Caller",
             "io.holdfast.node.request.Errors",

@@ -21,6 +21,7 @@ import io.holdfast.node.log.SubjectIndexer;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
 import io.holdfast.node.monitor.MonitorServices;
+import io.holdfast.node.pubsub.SubjectServices;
 import io.holdfast.node.queue.QueueServices;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
@@ -46,6 +47,7 @@ final class NodeServices {
 
     private final LogServices log;
     private final Router router;
+    private final SubjectServices subjects;
     private final RunningGateways gateways;
 
     NodeServices(NodeFoundation base, NodeGroups groups, ClusterState state, Steps steps) throws IOException {
@@ -93,6 +95,7 @@ final class NodeServices {
         LiveBus bus = new LiveBus(config.live(), base.registry);
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
+        subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
         GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router);
         Logins logins = security.logins();
         gateways = steps.started(
@@ -110,6 +113,7 @@ final class NodeServices {
     void drain() {
         gateways.drain();
         router.drain();
+        subjects.drain();
         log.drain();
     }
 }

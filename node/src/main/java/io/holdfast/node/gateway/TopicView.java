@@ -1,14 +1,13 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.LeaderEpochs;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.pubsub.Follower;
 import io.holdfast.v1.TopicConfig;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +18,6 @@ public final class TopicView {
 
     private final TopicRow row;
     private final ClusterState state;
-
-    /**
-     * The partition from which another one has taken keys.
-     *
-     * @param endOffset the offset after its last record with these keys; empty until it is known
-     */
-    public record Parent(int partition, OptionalLong endOffset) {}
 
     TopicView(TopicRow row, ClusterState state) {
         this.row = row;
@@ -81,13 +73,7 @@ public final class TopicView {
     }
 
     /** Null if the partition has taken no keys from another one, or does not exist. */
-    public @Nullable Parent parent(int partition) {
-        if (!has(partition) || !row.getAssignments(partition).hasParent()) {
-            return null;
-        }
-        ParentPartition parent = row.getAssignments(partition).getParent();
-        return new Parent(
-                parent.getPartition(),
-                parent.hasEndOffset() ? OptionalLong.of(parent.getEndOffset()) : OptionalLong.empty());
+    public Follower.@Nullable Parent parent(int partition) {
+        return Follower.Parent.of(row, partition);
     }
 }

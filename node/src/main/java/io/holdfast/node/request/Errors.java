@@ -46,6 +46,16 @@ public final class Errors {
                 Map.of());
     }
 
+    /** The refusal of an item, as one of the whole request. */
+    public static Refusal refusal(ItemError error) {
+        return new Refusal(
+                error.getReason(),
+                error.getOutcome(),
+                error.getMessage(),
+                error.hasRetryAfter() ? duration(error.getRetryAfter()) : null,
+                error.getMetadataMap());
+    }
+
     /** The error that another node returned. If it has no details, the connection broke, and the outcome is unknown. */
     private static Refusal of(StatusRuntimeException failure) {
         ErrorInfo info = detail(failure, ErrorInfo.class);

@@ -13,6 +13,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.StreamOperation;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
+import io.holdfast.v1.SubjectServiceGrpc;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +31,10 @@ import java.util.function.Supplier;
 public final class AccessGuard {
     private static final int EXPIRY_SECONDS = 5;
     /** Streams whose requests change nothing. */
-    private static final Set<MethodDescriptor<?, ?>> READING_STREAMS =
-            Set.of(LogServiceGrpc.getReadStreamMethod(), RouteServiceGrpc.getWatchRoutesMethod());
+    private static final Set<MethodDescriptor<?, ?>> READING_STREAMS = Set.of(
+            LogServiceGrpc.getReadStreamMethod(),
+            RouteServiceGrpc.getWatchRoutesMethod(),
+            SubjectServiceGrpc.getSubscribeMethod());
 
     private final AccessTable table = new AccessTable();
     private final AccessControl access;

@@ -35,6 +35,7 @@ import io.holdfast.v1.ScrubServiceGrpc;
 import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SettleRequest;
+import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.TransactionServiceGrpc;
 import io.holdfast.v1.UpdateQueueGroupRequest;
@@ -99,6 +100,10 @@ final class AccessTable {
                 LogServiceGrpc.getReadLastValuesMethod(),
                 topic(ACTION_CONSUME, one -> one.getPartition().getTopic()));
         put(LogServiceGrpc.getLookupOffsetsMethod(), refusesSingleItems());
+
+        put(SubjectServiceGrpc.getPublishMessagesMethod(), checkedByTheRouter());
+        put(SubjectServiceGrpc.getSubscribeMethod(), checkedByTheRouter());
+        put(SubjectServiceGrpc.getRequestReplyMethod(), checkedByTheRouter());
 
         put(QueueServiceGrpc.getPollMethod(), AccessTable::poll);
         put(QueueServiceGrpc.getSettleMethod(), AccessTable::settle);
@@ -268,6 +273,11 @@ final class AccessTable {
 
     /** For calls whose operation checks each item separately, so that permitted items succeed. */
     private static <Q> Rule<Q> refusesSingleItems() {
+        return request -> List.of();
+    }
+
+    /** For calls with subjects, whose permissions depend on their homes. */
+    private static <Q> Rule<Q> checkedByTheRouter() {
         return request -> List.of();
     }
 

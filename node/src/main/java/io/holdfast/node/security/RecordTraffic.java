@@ -19,6 +19,9 @@ import io.holdfast.v1.ReadStreamResponse;
 import io.holdfast.v1.ReceiveResponse;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.ScheduleServiceGrpc;
+import io.holdfast.v1.SubjectMessage;
+import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.SubscribeResponse;
 import java.util.Set;
 
 /** Which messages of the API count for the byte rates of a user: those with records, however small they are. */
@@ -27,6 +30,7 @@ final class RecordTraffic {
             LogServiceGrpc.getReadMethod(),
             LogServiceGrpc.getReadStreamMethod(),
             LogServiceGrpc.getReadLastValuesMethod(),
+            SubjectServiceGrpc.getSubscribeMethod(),
             QueueServiceGrpc.getPollMethod(),
             QueueServiceGrpc.getReceiveMethod(),
             QueueGroupServiceGrpc.getPeekQueueGroupMethod(),
@@ -54,6 +58,12 @@ final class RecordTraffic {
     }
 
     static int consumedBytes(Object response) {
+        if (response instanceof SubscribeResponse stream) { // the router counts live messages
+            return stream.getMessagesList().stream()
+                    .filter(SubjectMessage::hasStored)
+                    .mapToInt(SubjectMessage::getSerializedSize)
+                    .sum();
+        }
         return hasRecords(response) ? ((MessageLite) response).getSerializedSize() : 0;
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.MissedRecords;
 
 /** Server-sent events as text. */
 final class Event {
@@ -16,18 +17,40 @@ final class Event {
 
     /** Tells the client from where it can go on, before the first record. */
     static String position(String id) {
-        return "event: position\n" + of(id, "{}".getBytes(UTF_8));
+        return named("position", id, "{}".getBytes(UTF_8));
     }
 
-    /** @param json in one line */
+    static String named(String name, String id, byte[] json) {
+        return "event: " + name + "\n" + of(id, json);
+    }
+
+    /**
+     * @param id empty for none: the client keeps that of the event before
+     * @param json in one line
+     */
     static String of(String id, byte[] json) {
-        return "id: " + id + "\ndata: " + new String(json, UTF_8) + "\n\n";
+        return (id.isEmpty() ? "" : "id: " + id + "\n") + "data: " + new String(json, UTF_8) + "\n\n";
     }
 
     /** Says that the log has deleted records before the client received them: those from an offset to before another. */
     static String deleted(String id, int partition, long from, long to) {
-        String range = "{\"partition\":" + partition + ",\"from\":\"" + from + "\",\"to\":\"" + to + "\"}";
-        return "event: deleted\n" + of(id, range.getBytes(UTF_8));
+        return named("deleted", id, ("{" + range(partition, from, to) + "}").getBytes(UTF_8));
+    }
+
+    /** The same for a stream with several topics. Their names need no escapes. */
+    static String deleted(String id, MissedRecords missed) {
+        String range = range(missed.getPartition().getPartition(), missed.getFromOffset(), missed.getUntilOffset());
+        String json = "{\"topic\":\"" + missed.getPartition().getTopic() + "\"," + range + "}";
+        return named("deleted", id, json.getBytes(UTF_8));
+    }
+
+    private static String range(int partition, long from, long to) {
+        return "\"partition\":" + partition + ",\"from\":\"" + from + "\",\"to\":\"" + to + "\"";
+    }
+
+    /** Says that the node has dropped live messages, because the client was too slow. */
+    static String dropped(long count) {
+        return named("dropped", "", ("{\"count\":\"" + count + "\"}").getBytes(UTF_8));
     }
 
     /** Says why the stream ends. */

@@ -4,7 +4,9 @@ import com.google.common.collect.ImmutableSortedSet;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GetTopicRequest;
@@ -13,6 +15,7 @@ import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.LookupOffsetsResponse;
 import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.SubscribeRequest;
 import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -25,12 +28,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Streams of server-sent events: the records of a topic, and what the cluster does. */
+/** Streams of server-sent events: the records of a topic, the messages of subjects, and what the cluster does. */
 final class EventPages {
     private static final String AFTER = "after";
     private static final String FROM = "from";
     private static final String PARTITIONS = "partitions";
-    private static final Set<String> PARAMETERS = Set.of(AFTER, FROM, PARTITIONS, RecordFormat.PARAMETER);
+    private static final String SUBJECTS = "subjects";
+    private static final String LAST_VALUES = "lastValues";
+    private static final List<String> OF_TOPIC = List.of(AFTER, RecordFormat.PARAMETER, FROM, PARTITIONS, SUBJECTS);
+    private static final List<String> OF_SUBJECTS =
+            List.of(AFTER, RecordFormat.PARAMETER, FROM, "group", LAST_VALUES, "live", SUBJECTS);
 
     private final GatewayContext gateway;
     private final GatewayOperations operations;
@@ -50,6 +57,9 @@ final class EventPages {
             String topic = QueryStringDecoder.decodeComponent(path.get(2));
             return new Pages.Opened(0, body -> followTopic(head, context, topic));
         }
+        if (head.path().equals("/v1/messages")) {
+            return new Pages.Opened(0, body -> subscribe(head, context));
+        }
         if (path.equals(List.of("v1", "cluster", "events")) && head.wantsEvents()) {
             return new Pages.Opened(0, body -> followCluster(head, context));
         }
@@ -66,16 +76,49 @@ final class EventPages {
         return head.query().getOrDefault(name, List.of(absent)).get(0);
     }
 
-    private CompletableFuture<Answer> followTopic(RequestHead head, RequestContext context, String name) {
+    private static void checkParameters(RequestHead head, List<String> known) {
         for (String parameter : head.query().keySet()) {
-            if (!PARAMETERS.contains(parameter)) {
-                throw Refusal.invalid("remove the parameter " + parameter + ": only after, format, from and partitions"
+            if (!known.contains(parameter)) {
+                throw Refusal.invalid("remove the parameter " + parameter + ": only "
+                        + String.join(", ", known.subList(0, known.size() - 1)) + " and " + known.get(known.size() - 1)
                         + " have a meaning here");
             }
         }
-        MessageJson json =
-                new MessageJson(RecordFormat.of(head.query().getOrDefault(RecordFormat.PARAMETER, List.of())));
+    }
+
+    private static MessageJson json(RequestHead head) {
+        return new MessageJson(RecordFormat.of(head.query().getOrDefault(RecordFormat.PARAMETER, List.of())));
+    }
+
+    private CompletableFuture<Answer> subscribe(RequestHead head, RequestContext context) {
+        checkParameters(head, OF_SUBJECTS);
+        MessageJson json = json(head);
+        String after = after(head);
+        RequestJson request = RequestJson.empty(SubscribeRequest.getDescriptor());
+        head.query().forEach((name, values) -> {
+            // A browser that connects again repeats its first address.
+            boolean isReplaced = !after.isEmpty() && (name.equals(FROM) || name.equals(LAST_VALUES));
+            if (!isReplaced && !name.equals(AFTER) && !name.equals(RecordFormat.PARAMETER)) {
+                request.set(name.equals(FROM) ? "start" : name, values);
+            }
+        });
+        if (!after.isEmpty()) {
+            request.setText(AFTER, after);
+        }
+        TypedValues typed = TypedValues.of(head);
+        SubscribeRequest subscribe = request.build(SubscribeRequest.getDefaultInstance(), typed);
+        return SubjectEvents.subscribe(
+                        gateway, context, subscribe, json, head.socket().closed())
+                .thenApply(typed::withZone);
+    }
+
+    private CompletableFuture<Answer> followTopic(RequestHead head, RequestContext context, String name) {
+        checkParameters(head, OF_TOPIC);
+        MessageJson json = json(head);
+        List<String> subjects = head.query().getOrDefault(SUBJECTS, List.of());
+        SubjectNames.filters(subjects); // an invalid one gets a status, and not an event
         Set<Integer> chosen = partitions(head.query().getOrDefault(PARTITIONS, List.of()));
+        TopicFollow.Choice choice = new TopicFollow.Choice(name, chosen, subjects);
         String after = after(head);
         TypedValues typed = TypedValues.of(head);
         return operations
@@ -85,7 +128,7 @@ final class EventPages {
                         ? start(context, found.getTopic(), chosen, parameter(head, FROM, "latest"), typed)
                         : CompletableFuture.completedFuture(resume(found.getTopic(), after)))
                 .thenApply(positions -> Answer.events(
-                        stream -> new TopicFollow(gateway, context, name, positions, chosen, json, stream).start()))
+                        stream -> new TopicFollow(gateway, context, choice, positions, json, stream).start()))
                 .thenApply(typed::withZone);
     }
 
@@ -134,7 +177,7 @@ final class EventPages {
         SortedMap<Integer, Long> next = new TreeMap<>();
         for (PartitionOffset one : found.getOffsetsList()) {
             if (one.hasError()) {
-                throw Problems.refusal(one.getError());
+                throw Errors.refusal(one.getError());
             }
             next.put(one.getPartition().getPartition(), one.getOffset());
         }

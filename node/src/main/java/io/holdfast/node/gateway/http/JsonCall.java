@@ -44,7 +44,7 @@ final class JsonCall<Q, R> {
                 new MessageJson(RecordFormat.of(head.query().getOrDefault(RecordFormat.PARAMETER, List.of())));
         boolean isPlain = PlainRecord.is(descriptor, head, body);
         RequestJson request = isPlain
-                ? PlainRecord.request(head, body)
+                ? PlainRecord.request(descriptor.getInputType(), head, body)
                 : route.body().isEmpty()
                         ? RequestJson.empty(descriptor.getInputType())
                         : RequestJson.ofBody(descriptor.getInputType(), route.body(), body);

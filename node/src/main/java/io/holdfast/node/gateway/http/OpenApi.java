@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.Timestamp;
+import io.holdfast.v1.SubscribeRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -52,7 +53,7 @@ final class OpenApi {
     static byte[] describe(List<Route> routes) {
         OpenApi api = new OpenApi();
         routes.forEach(api::add);
-        api.addStream("/v1/topics/{topic}/records", "FollowTopic", "Records of a topic, as server-sent events.");
+        api.addStreams();
         while (!api.missing.isEmpty()) {
             api.addSchema(api.missing.remove());
         }
@@ -143,16 +144,26 @@ final class OpenApi {
         return content;
     }
 
-    private void addStream(String path, String name, String description) {
-        ObjectNode operation = operation(path, "get", name).put("description", description);
-        ArrayNode parameters = operation.putArray("parameters");
-        parameters
-                .addObject()
+    private void addStreams() {
+        addStream("/v1/topics/{topic}/records", "FollowTopic", "Records of a topic, as server-sent events.")
+                .insertObject(0)
                 .put("name", "topic")
                 .put("in", "path")
                 .put("required", true)
                 .putObject("schema")
                 .put("type", "string");
+        ArrayNode parameters = addStream("/v1/messages", "Subscribe", "Messages of subjects, as server-sent events.");
+        for (String name : List.of("group", "live", "last_values")) {
+            FieldDescriptor field = field(SubscribeRequest.getDescriptor(), name);
+            parameter(parameters, field.getJsonName(), "query", field);
+        }
+    }
+
+    /** Returns its parameters, with those that all streams have. */
+    private ArrayNode addStream(String path, String name, String description) {
+        ObjectNode operation = operation(path, "get", name).put("description", description);
+        ArrayNode parameters = operation.putArray("parameters");
+        parameter(parameters, "subjects", "query", field(SubscribeRequest.getDescriptor(), "subjects"));
         Map.of(
                         "from", "earliest, latest or a time.",
                         "after", "The id of an event, to go on after it.",
@@ -165,6 +176,7 @@ final class OpenApi {
                         .putObject("schema")
                         .put("type", "string"));
         answers(operation).putObject(Answer.EVENTS).putObject("schema").put("type", "string");
+        return parameters;
     }
 
     private static FieldDescriptor field(Descriptor type, String path) {

@@ -1,16 +1,26 @@
 package io.holdfast.node.gateway.http;
 
 import com.google.common.base.Ascii;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Errors;
+import io.holdfast.v1.PublishMessagesRequest;
+import io.holdfast.v1.PublishMessagesResponse;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.Record;
+import io.holdfast.v1.RequestReplyRequest;
+import java.util.Set;
 
 /** A record whose value is the body of a request as it is. Its other fields are parameters of the request. */
 final class PlainRecord {
     private static final String VALUE = "value";
+    private static final Set<Descriptor> REQUESTS = Set.of(
+            PublishRequest.getDescriptor(),
+            PublishMessagesRequest.getDescriptor(),
+            RequestReplyRequest.getDescriptor());
 
     private PlainRecord() {}
 
@@ -20,7 +30,7 @@ final class PlainRecord {
      * @throws RuntimeException if the request does not say what its body is
      */
     static boolean is(MethodDescriptor call, RequestHead head, byte[] body) {
-        if (!call.getInputType().equals(PublishRequest.getDescriptor())) {
+        if (!REQUESTS.contains(call.getInputType())) {
             return false;
         }
         String type = Ascii.toLowerCase(head.header("Content-Type")).replaceFirst("\\s*;.*", "");
@@ -42,7 +52,7 @@ final class PlainRecord {
         return name.equals(TypedValues.DELAY) || (!name.equals(VALUE) && RequestJson.has(Record.getDescriptor(), name));
     }
 
-    static RequestJson request(RequestHead head, byte[] value) {
+    static RequestJson request(Descriptor type, RequestHead head, byte[] value) {
         RequestJson record = RequestJson.empty(Record.getDescriptor());
         head.query().forEach((name, values) -> {
             if (name.equals(TypedValues.DELAY)) {
@@ -55,16 +65,20 @@ final class PlainRecord {
             }
         });
         record.setBytes(VALUE, value);
-        RequestJson request = RequestJson.empty(PublishRequest.getDescriptor());
-        request.add("records", record);
+        RequestJson request = RequestJson.empty(type);
+        request.put(type.equals(RequestReplyRequest.getDescriptor()) ? "record" : "records", record);
         return request;
     }
 
-    /** @throws Refusal if the record was not stored */
+    /** @throws Refusal if the record was refused */
     static void checkStored(Message response) {
         if (response instanceof PublishResponse published
                 && published.getResults(0).hasError()) {
-            throw Problems.refusal(published.getResults(0).getError());
+            throw Errors.refusal(published.getResults(0).getError());
+        }
+        if (response instanceof PublishMessagesResponse published
+                && published.getResults(0).hasError()) {
+            throw Errors.refusal(published.getResults(0).getError());
         }
     }
 }

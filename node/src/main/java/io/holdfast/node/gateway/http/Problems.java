@@ -96,16 +96,6 @@ final class Problems {
         return Answer.of(status, TYPE, (new String(json(refusal, status), UTF_8) + "\n").getBytes(UTF_8));
     }
 
-    /** The refusal of an item, as one of the whole request. */
-    static Refusal refusal(ItemError error) {
-        return new Refusal(
-                error.getReason(),
-                error.getOutcome(),
-                error.getMessage(),
-                error.hasRetryAfter() ? Duration.ofNanos(Durations.toNanos(error.getRetryAfter())) : null,
-                error.getMetadataMap());
-    }
-
     /** The JSON of a refusal in one line. */
     static byte[] json(Refusal refusal, int status) {
         ItemError item = Errors.item(refusal);

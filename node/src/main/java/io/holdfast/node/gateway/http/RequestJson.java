@@ -184,9 +184,13 @@ final class RequestJson {
         root.put(field, value);
     }
 
-    /** Adds a message to a list. */
-    void add(String field, RequestJson message) {
-        root.withArray(field).add(message.root);
+    /** Sets a message, or adds it to a list. */
+    void put(String name, RequestJson message) {
+        if (field(type, name).isRepeated()) {
+            root.withArray(name).add(message.root);
+        } else {
+            root.set(name, message.root);
+        }
     }
 
     private static FieldDescriptor field(Descriptor type, String name) {

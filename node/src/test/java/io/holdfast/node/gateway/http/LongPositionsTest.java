@@ -15,6 +15,7 @@ import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.StoredRecord;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpContent;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,9 +66,8 @@ class LongPositionsTest {
         new TopicFollow(
                         EmbeddedGateways.context(new ClusterState("cluster", 1), operations, channel.eventLoop()),
                         RequestContext.ofNode(1),
-                        "topic",
+                        new TopicFollow.Choice("topic", Set.of(), List.of()),
                         new Positions(7, next),
-                        Set.of(),
                         new MessageJson(RecordFormat.TEXT),
                         new EventStream(channel, new CompletableFuture<>()))
                 .start();

@@ -24,7 +24,7 @@ class PlainRecordTest {
 
     private static Record record(String query, byte[] body) {
         RequestHead head = head(query, "text/plain");
-        return PlainRecord.request(head, body)
+        return PlainRecord.request(PublishRequest.getDescriptor(), head, body)
                 .build(PublishRequest.getDefaultInstance(), TypedValues.of(head))
                 .getRecords(0);
     }

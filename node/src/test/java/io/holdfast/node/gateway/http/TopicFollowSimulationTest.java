@@ -212,9 +212,8 @@ class TopicFollowSimulationTest {
             new TopicFollow(
                             EmbeddedGateways.context(state, operations, channel.eventLoop()),
                             RequestContext.ofNode(1),
-                            "topic",
+                            new TopicFollow.Choice("topic", Set.of(), List.of()),
                             Positions.of(lastId),
-                            Set.of(),
                             new MessageJson(RecordFormat.TEXT),
                             stream)
                     .start();

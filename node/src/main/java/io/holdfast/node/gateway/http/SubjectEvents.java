@@ -1,0 +1,133 @@
+package io.holdfast.node.gateway.http;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayStream;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.MissedRecords;
+import io.holdfast.v1.SubjectMessage;
+import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.SubscribeRequest;
+import io.holdfast.v1.SubscribeResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the responses of a subscription as events. The answer begins when the subscription is confirmed, so a refused one gets the status
+ * of its error. Any thread.
+ */
+final class SubjectEvents implements GatewayStream.Receiver<SubscribeResponse> {
+    /** The connection takes the stream at once, unless the request asks only for the headers. */
+    private static final int TAKEN_WITHIN_SECONDS = 10;
+
+    private final MessageJson json;
+    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final CompletableFuture<EventStream> taken = new CompletableFuture<>();
+
+    // Guarded by this object.
+    private @Nullable EventStream stream;
+    /** Events that wait for the stream. */
+    private final StringBuilder unsent = new StringBuilder();
+
+    private String position = "";
+    private String sentPosition = "";
+    private boolean hasEnded;
+
+    private SubjectEvents(MessageJson json) {
+        this.json = json;
+    }
+
+    /** @param closed completes when the client has closed its connection */
+    static CompletableFuture<Answer> subscribe(
+            GatewayContext gateway,
+            RequestContext context,
+            SubscribeRequest request,
+            MessageJson json,
+            CompletableFuture<Void> closed) {
+        SubjectEvents events = new SubjectEvents(json);
+        GatewayStream<SubscribeRequest, SubscribeResponse> call =
+                gateway.operations().open(context, SubjectServiceGrpc.getSubscribeMethod(), gateway.executor(), events);
+        call.send(request.toBuilder().setMessagePositions(true).build());
+        closed.whenComplete((ok, failure) -> call.cancel());
+        events.taken.whenComplete((stream, failure) -> {
+            if (failure == null) {
+                stream.whenReady(call::resume);
+                call.resume();
+            } else {
+                call.cancel();
+                events.ended(null);
+            }
+        });
+        return events.answer;
+    }
+
+    private void take(EventStream opened) {
+        synchronized (this) {
+            stream = opened;
+            flush();
+        }
+        taken.complete(opened);
+    }
+
+    @Override
+    public synchronized boolean isReady() {
+        return stream != null && stream.isReady();
+    }
+
+    @Override
+    public synchronized void receive(SubscribeResponse response) {
+        position = response.getPosition().isEmpty() ? position : response.getPosition();
+        if (response.hasSubscribed()) {
+            unsent.append(Event.named("subscribed", id(position), json.bytes(response.getSubscribed())));
+            taken.orTimeout(TAKEN_WITHIN_SECONDS, TimeUnit.SECONDS);
+            answer.complete(Answer.events(this::take));
+        }
+        if (response.getDropped() > 0) {
+            unsent.append(Event.dropped(response.getDropped()));
+        }
+        for (SubjectMessage message : response.getMessagesList()) {
+            byte[] data = json.bytes(message.toBuilder().clearPosition().build());
+            unsent.append(Event.of(id(message.getPosition()), data));
+        }
+        for (MissedRecords missed : response.getMissedList()) {
+            unsent.append(Event.deleted(id(position), missed));
+        }
+        if (unsent.isEmpty()) {
+            unsent.append(position.equals(sentPosition) ? Event.HEARTBEAT : Event.position(id(position)));
+        }
+        flush();
+    }
+
+    /** Remembers the last id of the client. An event without one leaves it as it is. */
+    private String id(String next) {
+        sentPosition = next.isEmpty() ? sentPosition : next;
+        return next;
+    }
+
+    @Override
+    public synchronized void ended(@Nullable Refusal failure) {
+        if (failure != null && answer.completeExceptionally(failure)) {
+            return;
+        }
+        // After a problem, clients close the stream for good. Without one, they connect again.
+        if (failure != null && failure.reason() != ErrorReason.ERROR_REASON_UNAVAILABLE) {
+            unsent.append(Event.problem(failure));
+        }
+        hasEnded = true;
+        flush();
+    }
+
+    private void flush() {
+        if (stream == null) {
+            return;
+        }
+        stream.send(unsent.toString());
+        unsent.setLength(0);
+        unsent.trimToSize();
+        if (hasEnded) {
+            stream.end();
+        }
+    }
+}

@@ -1,0 +1,10 @@
+package io.holdfast.node.pubsub;
+
+import io.grpc.MethodDescriptor;
+import io.holdfast.node.request.RequestContext;
+import java.util.concurrent.CompletableFuture;
+
+/** Makes calls of the API on this node. Every failure is one of the future. */
+public interface ApiCalls {
+    <Q, R> CompletableFuture<R> call(RequestContext context, MethodDescriptor<Q, R> method, Q request);
+}

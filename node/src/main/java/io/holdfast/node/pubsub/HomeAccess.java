@@ -1,0 +1,111 @@
+package io.holdfast.node.pubsub;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.Action;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides which homes a subscriber follows. The router has checked its permission for the filters, which is enough for listed subjects. A
+ * home by name is the topic itself, so it also needs the permission to consume the topic. Without it, a new subscription is refused, and one
+ * that follows the topic ends. A topic that appears later is not followed then: the subscriber keeps getting its subject live.
+ */
+final class HomeAccess {
+    private static final String CALL = "Subscribe";
+
+    private final NodeContext node;
+    private final RequestContext context;
+    private final List<SubjectFilter> filters;
+    private final Set<Long> followedByName = new HashSet<>();
+    private final boolean isNew;
+    private boolean isFirst = true;
+
+    /** @param filters the subjects of which the topic is the home, for this subscriber */
+    record Claims(TopicRow topic, List<SubjectFilter> filters) {}
+
+    /** @param isNew false if the subscriber continues after a position */
+    HomeAccess(NodeContext node, RequestContext context, List<SubjectFilter> filters, boolean isNew) {
+        this.node = node;
+        this.context = context;
+        this.filters = filters;
+        this.isNew = isNew;
+    }
+
+    List<SubjectFilter> filters() {
+        return filters;
+    }
+
+    /**
+     * The homes to follow, by the id of their topic. One thread at a time.
+     *
+     * @throws Refusal if a permission is missing
+     */
+    Map<Long, Claims> claims(MetadataImage image, Position position) {
+        for (long id : followedByName) {
+            TopicRow topic = image.topic(id);
+            if (topic != null) {
+                node.access().check(context, CALL, consuming(topic.getName()));
+            }
+        }
+        Map<Long, Claims> claimed = new TreeMap<>();
+        for (SubjectFilter filter : filters) {
+            for (Home home : image.homes().overlapping(filter)) {
+                TopicRow topic = home.topic();
+                if (!home.isByName()) {
+                    claimed.computeIfAbsent(topic.getTopicId(), id -> listed(topic));
+                } else if (mayFollowByName(topic, position)) {
+                    followedByName.add(topic.getTopicId());
+                    claimed.computeIfAbsent(topic.getTopicId(), id -> listed(topic))
+                            .filters
+                            .add(filter);
+                }
+            }
+        }
+        isFirst = false;
+        return claimed;
+    }
+
+    private static Claims listed(TopicRow topic) {
+        List<SubjectFilter> listed = new ArrayList<>();
+        topic.getConfig().getSubjectsList().forEach(filter -> listed.add(SubjectFilter.parse(filter)));
+        return new Claims(topic, listed);
+    }
+
+    private boolean mayFollowByName(TopicRow topic, Position position) {
+        if (isFirst && (isNew || position.has(topic.getTopicId()))) {
+            node.access().check(context, CALL, consuming(topic.getName()));
+        }
+        return node.access().may(context.principal(), consuming(topic.getName()));
+    }
+
+    private static Need consuming(String topic) {
+        return Need.topic(Action.ACTION_CONSUME, topic);
+    }
+
+    /** Whether the subscriber gets this message from the log, even if this node does not know its home yet. Any thread. */
+    boolean follows(LiveMessage message) {
+        String topic = message.home();
+        if (topic == null) {
+            return false;
+        }
+        if (!topic.equals(message.subject().toString())) {
+            return true; // the topic lists it
+        }
+        Home home = node.state().image().homes().of(message.subject());
+        return (home != null && !home.isByName())
+                || (filters.contains(SubjectFilter.of(message.subject()))
+                        && node.access().may(context.principal(), consuming(topic)));
+    }
+}

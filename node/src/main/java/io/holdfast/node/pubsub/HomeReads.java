@@ -1,0 +1,122 @@
+package io.holdfast.node.pubsub;
+
+import com.google.protobuf.util.Durations;
+import io.grpc.MethodDescriptor;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.LookupOffsetsRequest;
+import io.holdfast.v1.LookupOffsetsResponse;
+import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.ReadConsistency;
+import io.holdfast.v1.ReadLastValuesRequest;
+import io.holdfast.v1.ReadLastValuesResponse;
+import io.holdfast.v1.ReadRequest;
+import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads that a node makes for all its subscribers, on its own behalf: callers have checked the permissions. It bounds how many are in
+ * progress. Reads of local replicas have turns of their own, so that they do not wait for a node that does not answer. Any thread.
+ */
+final class HomeReads {
+    private static final int LOCAL_READS_MAX = 16;
+    private static final int REMOTE_READS_MAX = 64;
+    private static final int LOOKUPS_MAX = 32;
+    /** A partition without a leader occupies a turn for this long. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private static final Duration WAIT = Duration.ofSeconds(10);
+    private static final ReadConsistency ANY =
+            ReadConsistency.newBuilder().setAny(true).build();
+
+    private final NodeContext node;
+    private final ApiCalls calls;
+    private final Turns local;
+    private final Turns remote;
+    private final Turns lookups;
+
+    HomeReads(NodeContext node, ApiCalls calls) {
+        this.node = node;
+        this.calls = calls;
+        this.local = new Turns(LOCAL_READS_MAX, node.executor());
+        this.remote = new Turns(REMOTE_READS_MAX, node.executor());
+        this.lookups = new Turns(LOOKUPS_MAX, node.executor());
+    }
+
+    /** @param request has no consistency and does not wait */
+    CompletableFuture<ReadResponse> read(ReadRequest request) {
+        if (replica(request.getPartition()) == null) {
+            return call(remote, LogServiceGrpc.getReadMethod(), request);
+        }
+        ReadRequest ofAny = request.toBuilder().setConsistency(ANY).build();
+        // The offset can come from a replica that is ahead of this one.
+        return call(local, LogServiceGrpc.getReadMethod(), ofAny)
+                .exceptionallyCompose(
+                        failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
+                                ? call(remote, LogServiceGrpc.getReadMethod(), request)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    CompletableFuture<ReadLastValuesResponse> lastValues(ReadLastValuesRequest request) {
+        PartitionReplica replica = replica(request.getPartition());
+        return replica != null && replica.stableOffset() >= request.getUntilOffset()
+                ? call(
+                        local,
+                        LogServiceGrpc.getReadLastValuesMethod(),
+                        request.toBuilder().setConsistency(ANY).build())
+                : call(remote, LogServiceGrpc.getReadLastValuesMethod(), request);
+    }
+
+    /** One result for each partition, in their order. */
+    CompletableFuture<List<PartitionOffset>> lookup(List<TopicPartition> partitions, Start at) {
+        LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
+                .addAllPartitions(partitions)
+                .setAt(at)
+                .build();
+        return call(lookups, LogServiceGrpc.getLookupOffsetsMethod(), request)
+                .thenApply(LookupOffsetsResponse::getOffsetsList);
+    }
+
+    private <Q, R> CompletableFuture<R> call(Turns turns, MethodDescriptor<Q, R> method, Q request) {
+        return turns.run(() -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
+    }
+
+    /** Waits some seconds for the record at an offset, without a turn. Completes with whether the record has come. */
+    CompletableFuture<Boolean> await(TopicPartition partition, long offset) {
+        PartitionReplica replica = replica(partition);
+        if (replica != null) {
+            CompletableFuture<Boolean> woken = new CompletableFuture<>();
+            Runnable stopWaiting = replica.whenReadable(offset, () -> woken.complete(true));
+            return woken.completeOnTimeout(false, WAIT.toSeconds(), TimeUnit.SECONDS)
+                    .thenApply(ignored -> {
+                        stopWaiting.run();
+                        return replica.stableOffset() > offset;
+                    });
+        }
+        ReadRequest request = ReadRequest.newBuilder()
+                .setPartition(partition)
+                .setStart(Start.newBuilder().setOffset(offset))
+                .setRecordsMax(1)
+                .setBytesMax(1)
+                .setWait(Durations.fromSeconds(WAIT.toSeconds()))
+                .build();
+        return calls.call(node.ownRequest().withDeadline(WAIT.plus(PATIENCE)), LogServiceGrpc.getReadMethod(), request)
+                .thenApply(response -> response.getHighWatermark() > offset);
+    }
+
+    private @Nullable PartitionReplica replica(TopicPartition partition) {
+        PartitionReplica replica =
+                node.state().replica(GroupId.ofPartition(partition.getTopicId(), partition.getPartition()));
+        return replica == null || replica.damage() != null ? null : replica;
+    }
+}

@@ -1,0 +1,117 @@
+package io.holdfast.node.pubsub;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Errors;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.StoredRecord;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a subscriber the last values of its homes, topic by topic. They are the last ones before the offsets of its position, which stand
+ * still meanwhile. The position names the subject that was sent last, so any node can continue. All methods run in {@code inOrder}.
+ */
+final class LastValues {
+    private final Position position;
+    private final SortedMap<Long, FollowedHome> homes;
+    private final Responses responses;
+    private final Executor inOrder;
+    private final Runnable onPage;
+    private final Consumer<Refusal> onFailure;
+
+    private @Nullable FollowedHome current;
+    private @Nullable LastValueMerge merge;
+    private LastValueMerge.@Nullable Page page;
+    private boolean isReading;
+
+    /**
+     * @param onPage runs when a page has arrived, and must call {@link #send}
+     * @param onFailure gets a refusal that would come again. After other failures, the next {@link #send} tries again
+     */
+    LastValues(
+            Position position,
+            SortedMap<Long, FollowedHome> homes,
+            Responses responses,
+            Executor inOrder,
+            Runnable onPage,
+            Consumer<Refusal> onFailure) {
+        this.position = position;
+        this.homes = homes;
+        this.responses = responses;
+        this.inOrder = inOrder;
+        this.onPage = onPage;
+        this.onFailure = onFailure;
+    }
+
+    /** Sends what the subscriber takes now. Returns whether all last values were sent. */
+    boolean send() {
+        while (position.lastValuesTopic() != 0 && !isReading && responses.isReady()) {
+            SortedMap<Long, FollowedHome> left = homes.tailMap(position.lastValuesTopic());
+            FollowedHome home = left.isEmpty() ? null : left.get(left.firstKey());
+            if (home == null) {
+                position.continueLastValues(0, null);
+                merge = null;
+            } else if (home.next().containsValue(Position.UNKNOWN)) {
+                break;
+            } else if (home != current || merge == null) {
+                begin(home);
+            } else if (page == null) {
+                read(merge);
+            } else {
+                send(home, page);
+            }
+        }
+        return position.lastValuesTopic() == 0;
+    }
+
+    private void begin(FollowedHome home) {
+        if (home.topic().getTopicId() != position.lastValuesTopic()) {
+            position.continueLastValues(home.topic().getTopicId(), null);
+        }
+        current = home;
+        merge = home.lastValues();
+        page = null;
+    }
+
+    private void read(LastValueMerge from) {
+        isReading = true;
+        from.page(position.lastSubject())
+                .whenCompleteAsync(
+                        (found, failure) -> {
+                            isReading = false;
+                            if (failure == null) {
+                                page = found;
+                                inOrder.execute(onPage);
+                            } else {
+                                failed(Errors.ofRead(failure));
+                            }
+                        },
+                        inOrder);
+    }
+
+    private void failed(Refusal refusal) {
+        if (refusal.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST) {
+            onFailure.accept(refusal);
+        }
+    }
+
+    private void send(FollowedHome home, LastValueMerge.Page from) {
+        long topicId = home.topic().getTopicId();
+        while (!from.records().isEmpty() && !responses.isFull()) {
+            Map.Entry<Subject, StoredRecord> first = from.records().pollFirstEntry();
+            position.continueLastValues(topicId, first.getKey());
+            home.add(first.getValue(), true);
+        }
+        if (from.records().isEmpty()) {
+            position.continueLastValues(from.through() == null ? topicId + 1 : topicId, from.through());
+            page = null;
+        }
+        if (responses.next().getMessagesCount() > 0) {
+            responses.send();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.holdfast.node.pubsub;
+
+import io.holdfast.node.live.Backlog;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LiveReceiver;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.router.Router;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.SubjectMessage;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The live messages that wait for one subscriber. Publishers add them on their threads; all else runs in {@code inOrder}. */
+final class LiveMessages {
+    /** The memory of a message besides its bytes. */
+    private static final int OBJECT_BYTES = 100;
+
+    private final Responses responses;
+    private final Executor inOrder;
+    private final Backlog backlog;
+    private final Queue<LiveMessage> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isSendDue = new AtomicBoolean();
+    private boolean isRunning;
+
+    LiveMessages(Router router, Responses responses, Executor inOrder) {
+        this.responses = responses;
+        this.inOrder = inOrder;
+        this.backlog = router.openBacklog(() -> inOrder.execute(this::discard));
+    }
+
+    /**
+     * The receiver for one filter of the subscriber.
+     *
+     * @param earlier the filters whose receivers take a message that matches both
+     * @param isFollowed whether a message reaches the subscriber from the log
+     */
+    LiveReceiver receiver(List<SubjectFilter> earlier, Predicate<LiveMessage> isFollowed) {
+        return new LiveReceiver() {
+            @Override
+            public boolean receive(LiveMessage message, @Nullable Object sender) {
+                if (isFollowed.test(message) || anyTakes(earlier, message)) {
+                    return false;
+                }
+                if (backlog.offer(bytes(message))) {
+                    waiting.add(message);
+                }
+                if (isSendDue.compareAndSet(false, true)) {
+                    inOrder.execute(LiveMessages.this::send);
+                }
+                return true;
+            }
+
+            @Override
+            public Backlog backlog() {
+                return backlog;
+            }
+        };
+    }
+
+    private static boolean anyTakes(List<SubjectFilter> filters, LiveMessage message) {
+        for (SubjectFilter filter : filters) {
+            if ((filter.isExact() || message.origin() != LiveMessage.Origin.LOG_BY_NAME)
+                    && filter.matches(message.subject())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static long bytes(LiveMessage message) {
+        return OBJECT_BYTES
+                + message.record().sizeInBytes()
+                + message.subject().toString().length();
+    }
+
+    /** Sends messages from now on. */
+    void start() {
+        isRunning = true;
+        send();
+    }
+
+    /** Sends one response, if the subscriber takes it. Otherwise further messages wake nobody until the next call. */
+    void send() {
+        if (!isRunning || !responses.isReady()) {
+            return;
+        }
+        isSendDue.set(false);
+        long bytes = 0;
+        while (!responses.isFull() && !waiting.isEmpty()) {
+            LiveMessage message = waiting.remove();
+            bytes += bytes(message);
+            responses.add(SubjectMessage.newBuilder()
+                    .setRecord(RecordConversion.toApi(message.record(), message.subject(), message.replyTo())));
+        }
+        long dropped = backlog.takeDropped();
+        if (bytes > 0 || dropped > 0) {
+            responses.next().setDropped(dropped);
+            responses.sendAsItIs();
+            backlog.release(bytes);
+        }
+        if (!waiting.isEmpty() && isSendDue.compareAndSet(false, true)) {
+            inOrder.execute(this::send);
+        }
+    }
+
+    private void discard() {
+        for (LiveMessage message = waiting.poll(); message != null; message = waiting.poll()) {
+            backlog.countDropped(1);
+            backlog.release(bytes(message));
+        }
+    }
+
+    void stop() {
+        isRunning = false;
+        backlog.close();
+        waiting.clear();
+    }
+}
