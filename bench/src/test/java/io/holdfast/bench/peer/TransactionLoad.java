@@ -30,7 +30,7 @@ final class TransactionLoad {
     private static final Duration READ_PATIENCE = Duration.ofMinutes(2);
 
     private final KafkaProducer<byte[], byte[]> producer;
-    private final List<Long> pids;
+    private final ServerTime servers;
     private final byte[] value = new byte[RECORD_BYTES];
     private final Map<Integer, Long> committedByPartitions = new HashMap<>();
     private long sent;
@@ -61,9 +61,9 @@ final class TransactionLoad {
             double p99Ms,
             double serverCpuMsPerCommit) {}
 
-    private TransactionLoad(KafkaProducer<byte[], byte[]> producer, List<Long> pids) {
+    private TransactionLoad(KafkaProducer<byte[], byte[]> producer, ServerTime servers) {
         this.producer = producer;
-        this.pids = pids;
+        this.servers = servers;
         new Random(7).nextBytes(value);
     }
 
@@ -83,11 +83,7 @@ final class TransactionLoad {
                 Map.of("bootstrap.servers", servers, "transactional.id", "bench"),
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
-            TransactionLoad load = new TransactionLoad(
-                    producer,
-                    Arrays.stream(given.get("pids").split(","))
-                            .map(Long::valueOf)
-                            .toList());
+            TransactionLoad load = new TransactionLoad(producer, new ServerTime(given.get("pids")));
             load.warmUp(workloads, seconds(given.get("warm")));
             for (Workload workload : workloads) {
                 load.commitFor(workload, seconds(given.get("lead")));
@@ -127,7 +123,7 @@ final class TransactionLoad {
     /** Commits at least once. A send that fails also fails its commit, which ends the load. */
     private Result commitFor(Workload workload, Duration time) {
         Histogram micros = new Histogram(3);
-        long cpuBefore = serverCpuMs();
+        long cpuBefore = servers.cpuMs();
         long start = System.nanoTime();
         long now = start;
         do {
@@ -146,7 +142,7 @@ final class TransactionLoad {
                 commits * 1e9 / (now - start),
                 micros.getValueAtPercentile(50) / 1e3,
                 micros.getValueAtPercentile(99) / 1e3,
-                (double) (serverCpuMs() - cpuBefore) / commits);
+                (double) (servers.cpuMs() - cpuBefore) / commits);
     }
 
     private void beginAndSend(Workload workload) {
@@ -155,16 +151,6 @@ final class TransactionLoad {
         for (int i = 0; i < workload.records(); i++) {
             producer.send(new ProducerRecord<>(topic, (int) (sent++ % workload.partitions()), null, value));
         }
-    }
-
-    private long serverCpuMs() {
-        return pids.stream()
-                .mapToLong(pid -> ProcessHandle.of(pid)
-                        .flatMap(process -> process.info().totalCpuDuration())
-                        .orElseThrow(
-                                () -> new IllegalStateException("the server with process id " + pid + " has ended"))
-                        .toMillis())
-                .sum();
     }
 
     /** Reads the whole topic with read_committed, and fails unless it has as many records as were committed. */
