@@ -27,7 +27,8 @@ public final class Checkers {
                 new RegisterChecker(),
                 new ListAppendChecker(),
                 new TableChecker(),
-                new TransactionChecker());
+                new TransactionChecker(),
+                new SubjectChecker());
         Map<String, Checker> byOperation = new HashMap<>();
         for (Checker checker : all) {
             checker.operations().forEach(f -> byOperation.put(f, checker));

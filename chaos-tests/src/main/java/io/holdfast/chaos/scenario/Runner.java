@@ -13,6 +13,7 @@ import io.holdfast.chaos.workload.QueueShape;
 import io.holdfast.chaos.workload.QueueWorkload;
 import io.holdfast.chaos.workload.RegisterWorkload;
 import io.holdfast.chaos.workload.ScheduleWorkload;
+import io.holdfast.chaos.workload.SubjectWorkload;
 import io.holdfast.chaos.workload.TableWorkload;
 import io.holdfast.chaos.workload.TransactionWorkload;
 import io.holdfast.chaos.workload.Workload;
@@ -94,6 +95,7 @@ public final class Runner {
                 new ListWorkload(environment, folder, began, seed),
                 new TableWorkload(environment, folder, began, seed, clocksAreRight),
                 new TransactionWorkload(environment, folder, began, seed),
+                new SubjectWorkload(environment, folder, began, seed),
                 new RegisterWorkload(environment, folder, began, seed)));
         for (Workload.Maker more : scenario.more()) {
             workloads.add(more.make(environment, folder, began, seed));

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.workload;
 
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Event.Type;
@@ -20,16 +19,13 @@ import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekTarget;
 import io.holdfast.v1.Start;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +49,7 @@ public final class RegisterWorkload extends Workload {
     private static final long PAUSE_MS = 60;
     private static final long TIMEOUT_MS = 4000;
 
-    private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final NodeConnections nodes;
     private final AtomicLong operations = new AtomicLong();
     private final AtomicLong nextValue = new AtomicLong(1);
     private int groups;
@@ -62,6 +58,7 @@ public final class RegisterWorkload extends Workload {
 
     public RegisterWorkload(Environment environment, Path folder, long beganNanos, long seed) throws IOException {
         super(TOPIC, environment, folder, beganNanos, seed);
+        nodes = new NodeConnections(environment);
     }
 
     @Override
@@ -138,18 +135,6 @@ public final class RegisterWorkload extends Workload {
         }
     }
 
-    /** A channel to any node. A scenario can replace all nodes that were there at its start. */
-    private ManagedChannel anyNode(Random random) {
-        List<Integer> nodes = environment().nodes();
-        return channels.computeIfAbsent(nodes.get(random.nextInt(nodes.size())), node -> {
-            try {
-                return environment().channel(node);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-    }
-
     private final class User implements Step {
         private long process = history().newProcess();
 
@@ -163,7 +148,7 @@ public final class RegisterWorkload extends Workload {
                 return;
             }
             String key = group + "/" + partition;
-            var stub = ConsumerGroupServiceGrpc.newBlockingStub(anyNode(random))
+            var stub = ConsumerGroupServiceGrpc.newBlockingStub(nodes.any(random))
                     .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             if (random.nextInt(3) == 0) {
                 if (write(stub, key, group, partition) == Type.INFO) {
@@ -244,7 +229,7 @@ public final class RegisterWorkload extends Workload {
 
     @Override
     public void close() throws IOException {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        nodes.close();
         super.close();
     }
 }
