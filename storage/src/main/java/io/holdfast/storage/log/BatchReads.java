@@ -45,8 +45,10 @@ final class BatchReads {
         long bytes = 0;
         long end = offset;
         BatchEntry before = null;
+        // A batch has at least one offset, so a read of few offsets needs few entries.
+        int entriesMax = 2 + (int) Math.max(0, Math.min(limit - offset, Short.MAX_VALUE));
         while (true) {
-            List<BatchEntry> entries = segment.index().list(ordinal, Integer.MAX_VALUE);
+            List<BatchEntry> entries = segment.index().list(ordinal, entriesMax);
             for (BatchEntry entry : entries) {
                 entry.checkFollows(before, segment.index().file());
                 before = entry;
