@@ -53,16 +53,23 @@ class FilteredReadsIT extends HealthyCluster {
             transaction.abort();
         }
         TestCluster.await(
-                "the abort", PATIENCE, () -> client.topics().offsets("devices", Position.latest()).get(0) > 2_000);
+                "the abort",
+                PATIENCE,
+                () -> client.topics().offsets("devices", Position.latest()).get(0) > 2_000);
         checkDevices();
 
         client.topics().update("devices", config -> config.subjects("devices.>"));
-        TestCluster.await("an index on each node", PATIENCE, () -> IntStream.rangeClosed(1, 3)
-                .allMatch(node -> hasIndex(node) && cluster.metric(node, "holdfast_subjects_index_lag_records") == 0));
+        TestCluster.await(
+                "an index on each node",
+                PATIENCE,
+                () -> IntStream.rangeClosed(1, 3)
+                        .allMatch(node ->
+                                hasIndex(node) && cluster.metric(node, "holdfast_subjects_index_lag_records") == 0));
         checkDevices();
 
         client.topics().delete("devices");
-        TestCluster.await("no index", PATIENCE, () -> IntStream.rangeClosed(1, 3).noneMatch(FilteredReadsIT::hasIndex));
+        TestCluster.await(
+                "no index", PATIENCE, () -> IntStream.rangeClosed(1, 3).noneMatch(FilteredReadsIT::hasIndex));
     }
 
     private static void checkDevices() {
@@ -111,14 +118,17 @@ class FilteredReadsIT extends HealthyCluster {
         try (Producer producer = client.newProducer();
                 Reader reader = client.newReader(settings)) {
             producer.send(record("alarms", "alarms.test", "0")).join();
-            Future<ReadResponse> read = LogServiceGrpc.newFutureStub(cluster.channel(cluster.leaderOf(client, "alarms", 0)))
+            Future<ReadResponse> read = LogServiceGrpc.newFutureStub(
+                            cluster.channel(cluster.leaderOf(client, "alarms", 0)))
                     .withDeadlineAfter(PATIENCE)
                     .read(request);
 
             producer.send(record("alarms", "alarms.test", "1")).join();
             producer.send(record("alarms", "alarms.fire", "2")).join();
 
-            assertThat(read.get().getRecordsList()).extracting(StoredRecord::getOffset).containsExactly(2L);
+            assertThat(read.get().getRecordsList())
+                    .extracting(StoredRecord::getOffset)
+                    .containsExactly(2L);
             assertThat(reader.poll(PATIENCE)).extracting(FilteredReadsIT::text).isEqualTo("2");
         }
     }
@@ -155,13 +165,16 @@ class FilteredReadsIT extends HealthyCluster {
                 .setPartition(partition("refusing"))
                 .setPageToken("AAAA")
                 .build();
-        IntStream.rangeClosed(1, 3).forEach(node -> assertThatThrownBy(() -> log(node).readLastValues(page))
-                .hasMessageContaining("pass the next_page_token"));
+        IntStream.rangeClosed(1, 3)
+                .forEach(node -> assertThatThrownBy(() -> log(node).readLastValues(page))
+                        .hasMessageContaining("pass the next_page_token"));
     }
 
     private static void create(String topic, int replicas) {
         client.topics()
-                .create(topic, TopicConfig.builder().partitions(1).replicas(replicas).build());
+                .create(
+                        topic,
+                        TopicConfig.builder().partitions(1).replicas(replicas).build());
     }
 
     private static boolean hasIndex(int node) {
@@ -177,7 +190,8 @@ class FilteredReadsIT extends HealthyCluster {
     }
 
     private static ProducerRecord record(String topic, String subject, String value) {
-        return ProducerRecord.of(topic, null, value.getBytes(StandardCharsets.UTF_8)).withSubject(subject);
+        return ProducerRecord.of(topic, null, value.getBytes(StandardCharsets.UTF_8))
+                .withSubject(subject);
     }
 
     private static String text(ReceivedRecord record) {

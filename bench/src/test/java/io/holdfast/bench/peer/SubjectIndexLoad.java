@@ -42,8 +42,9 @@ final class SubjectIndexLoad {
     public static void main(String[] arguments) throws InterruptedException {
         Map<String, String> given = PeerLoad.byKey(arguments);
         String servers = given.get("servers");
-        List<Integer> sizes =
-                Arrays.stream(given.get("subjects").split(",")).map(Integer::valueOf).toList();
+        List<Integer> sizes = Arrays.stream(given.get("subjects").split(","))
+                .map(Integer::valueOf)
+                .toList();
         switch (given.get("step")) {
             case "load" -> sizes.forEach(size -> load(servers, size, Integer.parseInt(given.get("batch"))));
             case "read" -> read(servers, sizes, Integer.parseInt(given.get("reads")));
@@ -66,7 +67,12 @@ final class SubjectIndexLoad {
         long started = System.nanoTime();
         try (HoldfastClient client = HoldfastClient.connect(servers)) {
             client.topics()
-                    .create(topic, TopicConfig.builder().partitions(1).subjects(topic + ".>").build());
+                    .create(
+                            topic,
+                            TopicConfig.builder()
+                                    .partitions(1)
+                                    .subjects(topic + ".>")
+                                    .build());
             try (Producer producer = client.newProducer(
                     ProducerSettings.builder().batchBytesMax(batchBytes).build())) {
                 byte[] value = new byte[100];
@@ -79,8 +85,8 @@ final class SubjectIndexLoad {
 
     /** The topics take turns, so that all meet the same machine. The first half of the reads warms up. */
     private static void read(String server, List<Integer> sizes, int reads) {
-        ManagedChannel channel =
-                Grpc.newChannelBuilder(server, InsecureChannelCredentials.create()).build();
+        ManagedChannel channel = Grpc.newChannelBuilder(server, InsecureChannelCredentials.create())
+                .build();
         for (String filter : List.of(DEVICE + ".>", "*.rare")) {
             double[][] ms = new double[sizes.size()][reads];
             for (int round = -reads; round < reads; round++) {
@@ -138,7 +144,8 @@ final class SubjectIndexLoad {
                     .toArray(String[]::new);
             clients.get(clients.size() - 1).subjects().subscribe(SubscriptionSettings.of(some));
         }
-        System.out.printf(Locale.ROOT, "%,d filters subscribed in %.1f s%n", filters, (System.nanoTime() - started) / 1e9);
+        System.out.printf(
+                Locale.ROOT, "%,d filters subscribed in %.1f s%n", filters, (System.nanoTime() - started) / 1e9);
         Thread.currentThread().join();
     }
 
