@@ -53,6 +53,19 @@ final class GrpcSubscriber implements AutoCloseable {
         return received.remove();
     }
 
+    /** Reads until so many live messages have arrived or were dropped, and returns the number of the dropped ones. */
+    long countDroppedOf(int published) {
+        long arrived = 0;
+        long dropped = 0;
+        while (arrived + dropped < published) {
+            SubscribeResponse response = responses.next();
+            arrived += response.getMessagesCount();
+            dropped += response.getDropped();
+        }
+        assertThat(arrived + dropped).isEqualTo(published);
+        return dropped;
+    }
+
     /** The next messages, each as {@link #text}. */
     List<String> take(int count) {
         return Stream.generate(this::next)

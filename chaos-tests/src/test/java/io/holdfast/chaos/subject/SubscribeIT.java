@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.TopicConfig;
@@ -58,7 +59,7 @@ class SubscribeIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.start(3, List.of());
+        cluster = EmbeddedCluster.startWith(3, List.of("live.subscriber-pending=1MiB"));
         client = cluster.connect();
     }
 
@@ -180,6 +181,16 @@ class SubscribeIT {
     }
 
     @Test
+    void shouldCountTheLiveMessagesThatASlowSubscriberLoses() {
+        int published = 40;
+        try (GrpcSubscriber subscriber = subscribe(1, to("flood").setGroup("slow"))) {
+            numbered("", List.of("flood"), published, 900_000).forEach(large -> publish(1, large));
+
+            assertThat(subscriber.countDroppedOf(published)).isBetween(1L, published - 1L);
+        }
+    }
+
+    @Test
     void shouldRefuseBadSubscriptionsAndSingleMessages() {
         String position;
         try (GrpcSubscriber subscriber = subscribe(1, to("bad.a"))) {
@@ -191,7 +202,7 @@ class SubscribeIT {
                         to("bad.a").setGroup("g").setLastValues(true), "only new messages",
                         to("bad.a").setStart(Start.newBuilder().setOffset(1)), "earliest, latest or a time",
                         to("bad.a").setAfter(position + "A"), "this is none",
-                        to("bad.>").setAfter(position), "the filters that this position belongs to")
+                        to("bad.>").setAfter(position), "belongs to other filters")
                 .forEach((request, message) -> assertThatThrownBy(() -> subscribe(1, request))
                         .hasMessageContaining("INVALID_ARGUMENT")
                         .hasMessageContaining(message));
@@ -282,6 +293,7 @@ class SubscribeIT {
                                 .replicas(replicas)
                                 .subjects(subjects)
                                 .build());
+        client.topics().offsets(topic, Position.latest()); // waits for the leaders
         spread(topic);
     }
 

@@ -16,6 +16,11 @@ public interface LiveReceiver {
      */
     boolean receive(LiveMessage message, @Nullable Object sender);
 
+    /** Whether {@link #receive} declines the message in any case. It then does not count for the limits of the user. */
+    default boolean ignores(LiveMessage message) {
+        return false;
+    }
+
     /** No subscriber took a message with this reply subject. The message was published on this node. */
     default void noResponders(Subject replyTo) {}
 

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -123,7 +124,7 @@ final class Following {
                 .thenRunAsync(() -> update(shared.node().state().image()), inOrder);
     }
 
-    /** Finds the offsets that are unknown. Never fails: partitions that do not answer are left to {@link #retry}. */
+    /** Finds the offsets that are unknown. Never fails: partitions that do not answer in time are left to {@link #retry}. */
     CompletableFuture<Void> lookUp(Start at) {
         List<TopicPartition> unknown = new ArrayList<>();
         for (FollowedHome home : homes.values()) {
@@ -133,15 +134,18 @@ final class Following {
                 }
             });
         }
+        boolean wasRunning = isRunning;
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (List<TopicPartition> some : Lists.partition(unknown, PARTITIONS_OF_LOOKUP)) {
             lookups++;
             all.add(shared.reads()
                     .lookup(some, at)
                     .exceptionally(failure -> List.of())
-                    .thenAcceptAsync(this::found, inOrder));
+                    // An end that is found after the start may be behind messages that the subscriber expects.
+                    .thenAcceptAsync(offsets -> found(isRunning == wasRunning ? offsets : List.of()), inOrder));
         }
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, HomeReads.LOOKUP_PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void found(List<PartitionOffset> offsets) {

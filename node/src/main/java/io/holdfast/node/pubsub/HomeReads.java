@@ -31,9 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class HomeReads {
     private static final int LOCAL_READS_MAX = 16;
     private static final int REMOTE_READS_MAX = 64;
-    private static final int LOOKUPS_MAX = 32;
+    private static final int LOOKUPS_MAX = 64;
     /** A partition without a leader occupies a turn for this long. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    /** How long a new subscription waits for the leaders of its partitions. */
+    static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration WAIT = Duration.ofSeconds(10);
     private static final ReadConsistency ANY =
@@ -83,7 +86,11 @@ final class HomeReads {
                 .addAllPartitions(partitions)
                 .setAt(at)
                 .build();
-        return call(lookups, LogServiceGrpc.getLookupOffsetsMethod(), request)
+        return lookups.run(() -> calls.call(
+                                node.ownRequest().withDeadline(LOOKUP_PATIENCE),
+                                LogServiceGrpc.getLookupOffsetsMethod(),
+                                request)
+                        .orTimeout(LOOKUP_PATIENCE.plus(PATIENCE).toSeconds(), TimeUnit.SECONDS))
                 .thenApply(LookupOffsetsResponse::getOffsetsList);
     }
 

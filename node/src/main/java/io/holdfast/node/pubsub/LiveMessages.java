@@ -43,7 +43,7 @@ final class LiveMessages {
         return new LiveReceiver() {
             @Override
             public boolean receive(LiveMessage message, @Nullable Object sender) {
-                if (isFollowed.test(message) || anyTakes(earlier, message)) {
+                if (ignores(message)) {
                     return false;
                 }
                 if (backlog.offer(bytes(message))) {
@@ -53,6 +53,11 @@ final class LiveMessages {
                     inOrder.execute(LiveMessages.this::send);
                 }
                 return true;
+            }
+
+            @Override
+            public boolean ignores(LiveMessage message) {
+                return isFollowed.test(message) || anyTakes(earlier, message);
             }
 
             @Override

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its text is Base64 of these fields, in Protobuf's encoding without tags:
  *
  * <pre>
- * version | hash of the filters (4 bytes) | since | first new topic | topic of last values | last subject
+ * version | hash of cluster and filters (4 bytes) | since | first new topic | topic of last values | last subject
  * | number of topics | for each: id, minus the one before | number of partitions | for each: next offset + 1
  * | CRC-32C (4 bytes)
  * </pre>
@@ -46,22 +46,26 @@ final class Position {
     private static final long SINCE_MS_MAX = 253_402_300_799_000L;
     private static final BaseEncoding BASE64 = BaseEncoding.base64Url().omitPadding();
 
-    private final int filtersHash;
+    private final int scope;
     private final long sinceMs;
     private final SortedMap<Long, SortedMap<Integer, Long>> topics = new TreeMap<>();
     private long firstNewTopic = Long.MAX_VALUE;
     private long lastValuesTopic;
     private @Nullable Subject lastSubject;
 
-    /** @param sinceMs the append time from which a topic is followed that exists already, and becomes a home later */
-    Position(List<SubjectFilter> filters, long sinceMs) {
-        this.filtersHash = hash(filters);
+    /**
+     * @param scope see {@link #scope}
+     * @param sinceMs the append time from which a topic is followed that exists already, and becomes a home later
+     */
+    Position(int scope, long sinceMs) {
+        this.scope = scope;
         this.sinceMs = sinceMs;
     }
 
-    private static int hash(List<SubjectFilter> filters) {
+    /** Tells the positions of different subscriptions apart. The ids of topics have a meaning only in their cluster. */
+    static int scope(String clusterId, List<SubjectFilter> filters) {
         String all = filters.stream().map(Object::toString).distinct().sorted().collect(Collectors.joining(" "));
-        return Hashing.crc32c().hashString(all, UTF_8).asInt();
+        return Hashing.crc32c().hashString(clusterId + " " + all, UTF_8).asInt();
     }
 
     long sinceMs() {
@@ -125,7 +129,7 @@ final class Position {
         try {
             CodedOutputStream out = CodedOutputStream.newInstance(bytes, 128);
             out.writeUInt32NoTag(VERSION);
-            out.writeFixed32NoTag(filtersHash);
+            out.writeFixed32NoTag(scope);
             out.writeUInt64NoTag(sinceMs);
             out.writeUInt64NoTag(firstNewTopic);
             out.writeUInt64NoTag(lastValuesTopic);
@@ -151,25 +155,25 @@ final class Position {
         return Bytes.concat(fields, Hashing.crc32c().hashBytes(fields).asBytes());
     }
 
-    /** @throws Refusal if the text is not a position of these filters */
-    static Position parse(String text, List<SubjectFilter> filters) {
+    /** @throws Refusal if the text is not a position of this scope */
+    static Position parse(String text, int scope) {
         try {
             check(text.length() <= CHARACTERS_MAX);
             byte[] bytes = BASE64.decode(text);
             byte[] fields = Arrays.copyOf(bytes, Math.max(0, bytes.length - Integer.BYTES));
             check(Arrays.equals(bytes, withChecksum(fields)));
-            return read(CodedInputStream.newInstance(fields), filters);
+            return read(CodedInputStream.newInstance(fields), scope);
         } catch (IOException | IllegalArgumentException e) {
             throw Refusal.invalid("continue after a position that a subscription has sent, unchanged: this is none");
         }
     }
 
-    private static Position read(CodedInputStream in, List<SubjectFilter> filters) throws IOException {
+    private static Position read(CodedInputStream in, int scope) throws IOException {
         check(in.readUInt32() == VERSION);
-        if (in.readFixed32() != hash(filters)) {
-            throw Refusal.invalid("subscribe with the filters that this position belongs to, or without the position");
+        if (in.readFixed32() != scope) {
+            throw Refusal.invalid("subscribe without the position: it belongs to other filters, or to another cluster");
         }
-        Position position = new Position(filters, in.readUInt64());
+        Position position = new Position(scope, in.readUInt64());
         position.firstNewTopic = in.readUInt64();
         position.lastValuesTopic = in.readUInt64();
         String subject = in.readStringRequireUtf8();

@@ -1,5 +1,6 @@
 package io.holdfast.node.pubsub;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -15,6 +16,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Adds SubjectService to a node. The router checks the permissions and limits of subjects. Any thread. */
 public final class SubjectServices implements AutoCloseable {
+    /** Of one request. The results of so many fit into a response, even if all are errors. */
+    private static final int MESSAGES_MAX = 5_000;
+
     private final NodeContext node;
     private final Router router;
     private final Subscriptions subscriptions;
@@ -37,6 +41,9 @@ public final class SubjectServices implements AutoCloseable {
     }
 
     private CompletableFuture<PublishMessagesResponse> publish(RequestContext context, PublishMessagesRequest request) {
+        if (request.getRecordsCount() > MESSAGES_MAX) {
+            throw Refusal.invalid("send several requests: one may have " + MESSAGES_MAX + " messages");
+        }
         RouterSession session = router.open(() -> context, RouterSession.Listener.NONE);
         List<CompletableFuture<MessageResult>> results =
                 request.getRecordsList().stream().map(session::publishAwaited).toList();

@@ -97,7 +97,8 @@ final class SubscribeCall {
         String group = request.getGroup().isEmpty() ? null : request.getGroup();
         boolean isLive = request.getLive() || group != null;
         check(filters, isLive);
-        Position resumed = request.getAfter().isEmpty() ? null : Position.parse(request.getAfter(), filters);
+        int scope = Position.scope(node.state().clusterId(), filters);
+        Position resumed = request.getAfter().isEmpty() ? null : Position.parse(request.getAfter(), scope);
         HomeAccess access = new HomeAccess(node, context, filters, resumed == null);
         for (int i = 0; i < filters.size(); i++) {
             session.subscribe(
@@ -111,7 +112,7 @@ final class SubscribeCall {
             session.synced().thenRun(() -> inOrder(this::confirm));
             return;
         }
-        Position from = resumed == null ? firstPosition(filters) : resumed;
+        Position from = resumed == null ? firstPosition(scope) : resumed;
         // A node that cannot refresh its metadata still delivers live messages, and finds the other homes later.
         CompletableFuture.allOf(session.synced(), shared.refresh().refreshed())
                 .whenComplete((ok, failure) -> inOrder(() -> follow(access, from)));
@@ -133,13 +134,13 @@ final class SubscribeCall {
         }
     }
 
-    private Position firstPosition(List<SubjectFilter> filters) {
+    private Position firstPosition(int scope) {
         Start start = request.getStart();
         long sinceMs = System.currentTimeMillis() - HomeSubjects.CLOCK_MARGIN_MS;
         if (start.hasTime() || start.hasEarliest()) {
             sinceMs = Math.max(0, Math.min(sinceMs, Headers.millis(start.getTime())));
         }
-        Position first = new Position(filters, sinceMs);
+        Position first = new Position(scope, sinceMs);
         first.continueLastValues(request.getLastValues() ? 1 : 0, null);
         return first;
     }

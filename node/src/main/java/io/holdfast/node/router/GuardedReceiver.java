@@ -33,7 +33,9 @@ final class GuardedReceiver implements LiveReceiver {
             return false;
         }
         Principal user = limited;
-        if (user == null || rates.countLive(user, (int) message.record().sizeInBytes())) {
+        if (user == null
+                || receiver.ignores(message)
+                || rates.countLive(user, (int) message.record().sizeInBytes())) {
             return receiver.receive(message, sender);
         }
         Backlog backlog = receiver.backlog();

@@ -107,9 +107,7 @@ final class EventPages {
         }
         TypedValues typed = TypedValues.of(head);
         SubscribeRequest subscribe = request.build(SubscribeRequest.getDefaultInstance(), typed);
-        return SubjectEvents.subscribe(
-                        gateway, context, subscribe, json, head.socket().closed())
-                .thenApply(typed::withZone);
+        return SubjectEvents.subscribe(gateway, context, subscribe, json).thenApply(typed::withZone);
     }
 
     private CompletableFuture<Answer> followTopic(RequestHead head, RequestContext context, String name) {

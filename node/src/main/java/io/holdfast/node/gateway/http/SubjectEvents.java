@@ -39,20 +39,15 @@ final class SubjectEvents implements GatewayStream.Receiver<SubscribeResponse> {
         this.json = json;
     }
 
-    /** @param closed completes when the client has closed its connection */
     static CompletableFuture<Answer> subscribe(
-            GatewayContext gateway,
-            RequestContext context,
-            SubscribeRequest request,
-            MessageJson json,
-            CompletableFuture<Void> closed) {
+            GatewayContext gateway, RequestContext context, SubscribeRequest request, MessageJson json) {
         SubjectEvents events = new SubjectEvents(json);
         GatewayStream<SubscribeRequest, SubscribeResponse> call =
                 gateway.operations().open(context, SubjectServiceGrpc.getSubscribeMethod(), gateway.executor(), events);
         call.send(request.toBuilder().setMessagePositions(true).build());
-        closed.whenComplete((ok, failure) -> call.cancel());
         events.taken.whenComplete((stream, failure) -> {
             if (failure == null) {
+                stream.closed().whenComplete((ok, broken) -> call.cancel());
                 stream.whenReady(call::resume);
                 call.resume();
             } else {
