@@ -112,7 +112,7 @@ public final class Subjects {
      *
      * @param message has no {@link Message#replyTo}: the node chooses one
      * @param timeout from 1 ms to 10 minutes
-     * @throws HoldfastException with {@link ErrorReason#NO_RESPONDERS} at once if nobody has subscribed to the subject, and with {@link
+     * @throws HoldfastException with {@link ErrorReason#NO_RESPONDERS} at once if the subject has no home and no subscriber, and with {@link
      *     ErrorReason#DEADLINE_EXPIRED} if no reply arrives in time
      */
     public ReceivedMessage request(Message message, Duration timeout) {

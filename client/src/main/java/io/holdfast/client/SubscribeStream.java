@@ -27,7 +27,8 @@ final class SubscribeStream {
     /** A call is replaced after this time without a response. Nodes send one at least every 5 s. */
     static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
-    private static final long FIRST_RESPONSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+    /** A node waits up to 12 s for the leaders of homes, and then says what is wrong. */
+    private static final long FIRST_RESPONSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(13);
     /** The memory of an event, or of one of its messages, besides its bytes. */
     private static final int OVERHEAD_BYTES = 256;
 
