@@ -11,6 +11,8 @@ const ROUTES = [
   ['topics/*', 'topic'],
   ['topics/*/records', 'records'],
   ['topics/*/records/*', 'records'],
+  ['live', 'live'],
+  ['live/*', 'live'],
   ['groups', 'groups'],
   ['groups/*', 'group'],
   ['queues', 'queues'],
@@ -27,6 +29,7 @@ const ROUTES = [
 const SECTIONS = [
   ['', 'Overview', 'cluster'],
   ['topics', 'Topics'],
+  ['live', 'Live'],
   ['groups', 'Consumer groups'],
   ['queues', 'Queues'],
   ['schedule', 'Schedule'],

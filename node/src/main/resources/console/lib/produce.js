@@ -32,7 +32,7 @@ export function produce(topic, done) {
 const delayOf = ({ delay = '' }) => delay.trim() || undefined;
 
 /** What the button and the command send. */
-function recordOf(values) {
+export function recordOf(values) {
   const headers = filledRows(values).map((row) => ({ name: values[`headerName${row}`] ?? '', value: values[`headerValue${row}`] ?? '' }));
   return { subject: values.subject?.trim() || undefined, key: values.key || undefined, value: values.value ?? '', headers: headers.length > 0 ? headers : undefined };
 }
@@ -42,6 +42,6 @@ const filledRows = (values) => [...new Set(Object.keys(values)
   .filter((name) => name.startsWith('header') && values[name] !== '').map((name) => Number(name.replace(/\D+/, ''))))];
 
 /** The rows that are filled in, and an empty one. */
-const headerFields = (values) => Array.from({ length: (filledRows(values).at(-1) ?? -1) + 2 }, (none, row) => html`<div class="pairs">
+export const headerFields = (values) => Array.from({ length: (filledRows(values).at(-1) ?? -1) + 2 }, (none, row) => html`<div class="pairs">
   <label>Header <input name="headerName${row}" placeholder="none" autocomplete="off" ?required=${Boolean(values[`headerValue${row}`])}></label>
   <label>Its value <input name="headerValue${row}" autocomplete="off"></label></div>`);

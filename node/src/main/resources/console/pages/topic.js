@@ -68,9 +68,11 @@ const figures = (topic, total) => html`<section class="figures" aria-label="Now"
   ${figure('Written', total ? perSecond(total.rate) : '–')}
   ${figure('Size', total ? bytes(total.bytes) : '–', 'on one replica')}
   ${figure('Keeps', retention(topic.config))}
-  ${topic.config.subjects?.length > 0 ? figure('Subjects', topic.config.subjects[0], topic.config.subjects.slice(1).join(' ')) : nothing}
+  ${topic.config.subjects?.length > 0 ? figure('Subjects', liveLink(topic.config.subjects[0]), topic.config.subjects.slice(1).map(liveLink)) : nothing}
   ${topic.config.dedupWindow ? figure('Ignores repeated ids', `within ${duration(seconds(topic.config.dedupWindow))}`) : nothing}
 </section>`;
+
+const liveLink = (filter) => html`<a href="#/live/${encodeURIComponent(filter)}" title="Show these messages as they arrive">${filter}</a> `;
 
 /** One node: filled if it leads, and how far it is behind. */
 function replica({ node, role, end, damage }, state) {

@@ -8,6 +8,7 @@ import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.PeekSettings;
+import io.holdfast.client.Message;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
@@ -16,6 +17,7 @@ import io.holdfast.client.QueueDelivery;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.QueueSettings;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import java.io.IOException;
@@ -115,7 +117,7 @@ class ConsoleIT extends HealthyCluster {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "topics", "topics/orders", "topics/orders/records", "queues/jobs/mail", "cluster"})
+    @ValueSource(strings = {"", "topics", "topics/orders", "topics/orders/records", "queues/jobs/mail", "cluster", "live"})
     void shouldFitOnAPhone(String page) {
         browser.resize(400, 800);
         try {
@@ -153,6 +155,48 @@ class ConsoleIT extends HealthyCluster {
         browser.click(button);
         checkCommand(command);
         browser.click("Cancel");
+    }
+
+    @Test
+    void shouldShowMessagesAsTheyArrive() {
+        client.topics()
+                .create(
+                        "shop",
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .subjects(List.of("shop.>"))
+                                .build());
+        browser.go("topics/shop");
+        browser.click("shop.>");
+        browser.see("Stored messages come from shop");
+
+        browser.click("Publish");
+        browser.type("subject", "shop.eu.created");
+        browser.type("value", HOSTILE);
+        browser.click("Publish");
+        browser.see("Stored in shop/0@0");
+        browser.click("Close");
+        browser.see("Subscribed · 1 message");
+
+        browser.click("Pause");
+        browser.see("Paused");
+        client.subjects().publish(Message.of("shop.us.created", "meanwhile")).join();
+        browser.click("Resume");
+        browser.see("Subscribed · 2 messages");
+        assertThat(browser.texts(".records .key")).containsExactly("shop.us.created", "shop.eu.created");
+        assertThat(browser.texts(".records .value")).containsExactly("meanwhile", HOSTILE);
+
+        browser.type("filters", "chat.*");
+        browser.click("Subscribe");
+        browser.see("No topic stores these subjects");
+        client.subjects().publish(Message.of("chat.lobby", "hello")).join();
+        browser.see("Subscribed · 1 message");
+        assertThat(browser.texts(".records .place")).containsExactly("live");
+
+        browser.type("filters", "chat.>.x");
+        browser.click("Subscribe");
+        browser.see("only as the last token");
+        assertThat(browser.errors()).allMatch(error -> error.contains("400"));
     }
 
     @Test

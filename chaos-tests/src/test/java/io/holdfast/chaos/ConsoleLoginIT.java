@@ -55,6 +55,9 @@ class ConsoleLoginIT extends HealthyCluster {
         browser.see("public");
         assertThat(browser.text()).doesNotContain("secret").doesNotContain("Access");
 
+        browser.go("live/chat.*");
+        browser.see("You may not do or see this.");
+
         browser.go("topics/public");
         browser.see("Keeps");
         assertThat(browser.texts("main .title button")).isEmpty();
