@@ -7,8 +7,8 @@ import io.holdfast.cli.Main;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
-import io.holdfast.client.PeekSettings;
 import io.holdfast.client.Message;
+import io.holdfast.client.PeekSettings;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
@@ -117,7 +117,8 @@ class ConsoleIT extends HealthyCluster {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "topics", "topics/orders", "topics/orders/records", "queues/jobs/mail", "cluster", "live"})
+    @ValueSource(
+            strings = {"", "topics", "topics/orders", "topics/orders/records", "queues/jobs/mail", "cluster", "live"})
     void shouldFitOnAPhone(String page) {
         browser.resize(400, 800);
         try {

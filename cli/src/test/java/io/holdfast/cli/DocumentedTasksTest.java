@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,12 +30,24 @@ class DocumentedTasksTest {
 
     private final Instant beforeTheBackups = Instant.now();
 
+    private final List<BackgroundCommand> subscribers = new ArrayList<>();
+
     @TempDir
     Path folder;
+
+    @AfterEach
+    void endSubscribers() {
+        subscribers.forEach(BackgroundCommand::close);
+    }
 
     @Test
     void shouldRunTheCommandsOfTheGuide() throws Exception {
         assertThat(run("guide.md", "topic create notes")).isGreaterThan(10);
+    }
+
+    @Test
+    void shouldRunTheCommandsForSubjects() throws Exception {
+        assertThat(run("subjects.md", "topic list")).isGreaterThan(7);
     }
 
     @Test
@@ -133,6 +146,8 @@ class DocumentedTasksTest {
             try (EmbeddedNode empty = EmbeddedNode.start()) {
                 command.with("--address", empty.address()).run();
             }
+        } else if (command.waitsForMessages()) {
+            subscribers.add(BackgroundCommand.start(command.with("--address", node.address()), folder));
         } else if (line.contains("> cluster.yaml")) {
             Files.writeString(
                     settings, command.with("--address", node.address()).run());

@@ -10,7 +10,6 @@ import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.Node;
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -203,17 +202,9 @@ class OutputTest {
                 .toList();
     }
 
-    private static ProcessBuilder process(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dholdfast.log=ERROR",
-                "-Dlogback.configurationFile=holdfast-logback.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-        command.addAll(List.of(arguments));
+    private static ProcessBuilder process(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(arguments));
         command.addAll(List.of("-a", ADDRESS));
-        return new ProcessBuilder(command);
+        return BackgroundCommand.process(command);
     }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.testing.EmbeddedNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of the README, in their order, with one node. */
 class ReadmeTest {
@@ -17,7 +19,7 @@ class ReadmeTest {
     private static final int RECORDS = 5;
 
     @Test
-    void shouldRunTheExamples() throws Exception {
+    void shouldRunTheExamples(@TempDir Path folder) throws Exception {
         String readme = Files.readString(Path.of("..", "README.md"));
         List<String> examples = readme.substring(readme.indexOf("\n## Examples"))
                 .lines()
@@ -25,12 +27,31 @@ class ReadmeTest {
                 .flatMap(ReadmeTest::withoutKcat)
                 .toList();
         assertThat(examples).hasSizeGreaterThan(10);
+        List<BackgroundCommand> started = new ArrayList<>();
         try (EmbeddedNode node = EmbeddedNode.start()) {
             String lease = "";
+            List<BackgroundCommand> readers = new ArrayList<>();
             for (String example : examples) {
-                String printed = run(example.replace("LEASE", lease), node.address());
-                lease = ShellLine.lease(printed).orElse(lease);
+                ShellLine command =
+                        ShellLine.of(example.replace("LEASE", lease)).with("--address", node.address());
+                if (example.endsWith("&") || command.waitsForMessages()) {
+                    BackgroundCommand background = BackgroundCommand.start(command, folder);
+                    started.add(background);
+                    if (example.endsWith("&")) {
+                        readers.add(background);
+                    }
+                } else {
+                    String printed = run(example, command);
+                    lease = ShellLine.lease(printed).orElse(lease);
+                }
             }
+
+            assertThat(readers).as("a log, a queue group and a subscriber").hasSize(3);
+            for (BackgroundCommand reader : readers) {
+                assertThat(reader.output().lines()).containsExactlyInAnyOrder("1", "2", "3", "4", "5");
+            }
+        } finally {
+            started.forEach(BackgroundCommand::close);
         }
     }
 
@@ -44,8 +65,12 @@ class ReadmeTest {
                 : Stream.of(line);
     }
 
-    private static String run(String example, String address) {
-        ShellLine command = ShellLine.of(example).with("--address", address);
+    private static String run(String example, ShellLine command) {
+        if (command.arguments().get(0).equals("request")) {
+            String printed = command.run();
+            assertThat(printed.lines()).contains(example.replaceFirst(".*prints ", ""));
+            return printed;
+        }
         if (!command.arguments().get(0).equals("consume")) {
             return command.run();
         }

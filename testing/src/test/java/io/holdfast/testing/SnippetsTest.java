@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
+import io.holdfast.client.TopicConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -61,6 +62,21 @@ class SnippetsTest {
             client.topics().create("orders", 1, 1);
             client.topics().create("invoices", 1, 1);
             assertThat(run("docs/transactions.md", node)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void shouldRunTheProgramsWithSubjects() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start();
+                HoldfastClient client = node.connect()) {
+            client.topics()
+                    .create(
+                            "shop",
+                            TopicConfig.builder()
+                                    .partitions(1)
+                                    .subjects(List.of("orders.>"))
+                                    .build());
+            assertThat(run("docs/subjects.md", node)).isEqualTo(3);
         }
     }
 
