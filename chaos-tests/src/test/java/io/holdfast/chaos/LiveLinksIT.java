@@ -137,7 +137,8 @@ class LiveLinksIT extends HealthyCluster {
                                     .build()))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
-                            failure -> assertThat(Errors.refusal(failure).reason()).isEqualTo(ErrorReason.ERROR_REASON_NO_RESPONDERS));
+                            failure -> assertThat(Errors.refusal(failure).reason())
+                                    .isEqualTo(ErrorReason.ERROR_REASON_NO_RESPONDERS));
         } finally {
             cluster.start(2);
         }
