@@ -1,5 +1,7 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.Timer;
+import java.util.concurrent.TimeUnit;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.EntryProposer;
@@ -24,15 +26,26 @@ import java.util.function.Function;
  * partition can hibernate if its groups have settled all records, even while members wait for new ones. Any thread.
  */
 public final class ReplicaQueues extends ReplicaLeadership implements ReplicaComponent, QueuePartition {
+    /** A poll waits this long at most for a replica that is closing. */
+    private static final long CLOSING_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long CLOSING_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final QueueCoordinator coordinator;
+    private final Timer timer;
     private final Executor executor;
     private final ReplicaSubjects subjects;
+
+    /** Until this time, a closed replica may be about to hibernate. */
+    private volatile long closingUntilNanos;
 
     public ReplicaQueues(Replica replica, ReplicaSubjects subjects, QueueResources resources) {
         super(replica);
         this.subjects = subjects;
         coordinator = new QueueCoordinator(this, resources);
         executor = resources.executor();
+        timer = resources.timer();
+        closingUntilNanos = timer.nanoTime();
     }
 
     /** The coordinator. The replica must lead. */
@@ -47,6 +60,9 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
 
     @Override
     public void leadershipLost(Refusal notLeader) {
+        if (!replica().isOpen()) {
+            closingUntilNanos = timer.nanoTime() + CLOSING_NANOS_MAX;
+        }
         coordinator.follows(notLeader);
     }
 
@@ -58,6 +74,12 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     /** See {@link QueueCoordinator#acquire}. Activates a hibernated partition only if it may have records to lease. */
     public CompletableFuture<List<LeasedRecord>> acquire(
             long groupId, String member, AcquireTerms terms, boolean early) {
+        if (!replica().isOpen() && !replica().isHibernated() && closingUntilNanos - timer.nanoTime() > 0) {
+            // Hibernation ends the waits of members, which ask again at once. That must not activate the partition.
+            CompletableFuture<Void> later = new CompletableFuture<>();
+            timer.schedule(() -> later.complete(null), CLOSING_CHECK_NANOS);
+            return later.thenComposeAsync(ok -> acquire(groupId, member, terms, early), executor);
+        }
         CompletableFuture<Boolean> nothing = replica().isHibernated() && isHibernatedAndSettled(groupId)
                 ? replica().barrier().thenApply(ok -> replica().isHibernated() && isHibernatedAndSettled(groupId))
                 : CompletableFuture.completedFuture(false);
