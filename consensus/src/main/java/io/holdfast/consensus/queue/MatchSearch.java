@@ -1,5 +1,7 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.consensus.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +77,7 @@ final class MatchSearch {
     /** The matches from an offset on: those that are known, or else those that one step finds. May read from disk. */
     Matches from(long offset, long endOfLog, int max) {
         Matches known = matches();
-        return known.until(offset) > offset || offset >= endOfLog ? known : finder.find(offset, endOfLog, max);
+        return known.until(offset) > offset || offset >= endOfLog ? known : find(offset, endOfLog, max);
     }
 
     /**
@@ -152,7 +154,7 @@ final class MatchSearch {
         Result before = result;
         long from = before.matches.until(at);
         int room = Candidates.LOOK_AHEAD_RECORDS - before.matches.count(at);
-        Matches more = from < end && room > 0 ? finder.find(from, end, room) : new Matches(from, from, new long[0]);
+        Matches more = from < end && room > 0 ? find(from, end, room) : new Matches(from, from, new long[0]);
         result = new Result(
                 before.matches.continued(at, more),
                 more.until(from) >= end && more.count(from) < room,
@@ -162,5 +164,18 @@ final class MatchSearch {
             found.run();
         }
         return matches().count(at);
+    }
+
+    /** Fails for damage only if it is at the first offset, so that the group still gets the records before it. */
+    private Matches find(long from, long until, int max) {
+        try {
+            return finder.find(from, until, max);
+        } catch (Refusal e) {
+            if (e.reason() != ErrorReason.ERROR_REASON_DATA_DAMAGED) {
+                throw e;
+            }
+            finder.find(from, from + 1, 1);
+            return find(from, from + Math.max(1, (until - from) / 2), max);
+        }
     }
 }

@@ -120,9 +120,12 @@ public final class QueueCoordinator {
         }
         CompletableFuture<Void> searched =
                 policy.isPrioritized() ? search.proceed() : search.proceed(terms.recordsMax(), 1);
-        return searched.thenCompose(ok -> {
-            requests.offer(acquire);
-            return acquire.result();
+        return searched.handle((ok, failure) -> failure).thenCompose(failure -> {
+            requests.offer(acquire); // records that were found earlier, and retries, do not depend on this search
+            return acquire.result()
+                    .thenCompose(leased -> failure == null || !leased.isEmpty()
+                            ? CompletableFuture.completedFuture(leased)
+                            : CompletableFuture.failedFuture(failure));
         });
     }
 

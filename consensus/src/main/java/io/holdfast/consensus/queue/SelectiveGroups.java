@@ -61,10 +61,10 @@ public final class SelectiveGroups {
         return started != null ? started : policy.start().in(partition);
     }
 
-    /** Completes when the leader has looked ahead for the group's records, or has tried for half a second. */
+    /** Completes when the leader has looked ahead for the group's records, or has tried for half a second, or cannot read on. */
     public CompletableFuture<Void> whenSearched(long groupId) {
         MatchSearch search = of(groupId, resources.policies().of(groupId));
-        return search == null ? DONE : search.proceed();
+        return search == null ? DONE : search.proceed().exceptionally(membersGetIt -> null);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.holdfast.consensus.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.v1.ErrorReason;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
@@ -71,6 +72,9 @@ final class FakePartition implements QueuePartition {
 
     /** Most offsets that one step of a search examines. */
     int searchStep = 100_000;
+
+    /** A search that comes to this offset fails. */
+    long damaged = -1;
 
     long term = 1;
     private long appliedIndex;
@@ -253,6 +257,9 @@ final class FakePartition implements QueuePartition {
     public Finder finder(String topic, List<String> subjects) {
         return (from, until, max) -> {
             long end = Math.min(until, from + searchStep);
+            if (from <= damaged && damaged < end) {
+                throw Refusal.of(ErrorReason.ERROR_REASON_DATA_DAMAGED, "damaged");
+            }
             long[] found = LongStream.range(from, end)
                     .filter(offset -> matches.test(offset) && keys.get((int) offset) != null)
                     .limit(max)

@@ -4,6 +4,7 @@ import static io.holdfast.consensus.queue.TestQueues.GROUP;
 import static io.holdfast.consensus.queue.TestQueues.offsets;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.queue.state.QueueState;
@@ -233,6 +234,20 @@ class SelectiveGroupsTest {
         assertThat(plan.getRecords()).isEqualTo(5000);
         assertThat(queues.coordinator.operators().purge(GROUP, purge).join()).isEqualTo(5000);
         assertThat(offsets(queues.acquire(10))).containsExactly(10_001L);
+    }
+
+    @Test
+    void shouldDeliverUpToDamageAndLetAnOperatorPurgePastIt() {
+        given(30, offset -> offset % 10 == 1);
+        partition.damaged = 15;
+
+        assertThat(describe().getReadyIsUpperBound()).isTrue();
+        assertThat(offsets(queues.acquire(5))).containsExactly(1L, 11L);
+        assertThatThrownBy(() -> queues.acquire(5).join()).hasMessageContaining("damaged");
+        QueuePurge purge = QueuePurge.newBuilder().setPurgeId(1).setBeforeOffset(20).build();
+        queues.coordinator.operators().purge(GROUP, purge).join();
+
+        assertThat(offsets(queues.acquire(5))).containsExactly(21L);
     }
 
     @Test
