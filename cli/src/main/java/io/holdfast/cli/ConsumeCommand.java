@@ -7,6 +7,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueConsumer;
 import io.holdfast.client.QueueDelivery;
+import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueSettings;
 import io.holdfast.client.ReadMode;
 import io.holdfast.client.Reader;
@@ -99,7 +100,7 @@ final class ConsumeCommand implements Callable<Integer> {
             description = {
                 "Consume as a member of this queue group. Each record goes to one member, and is accepted after it"
                         + " is printed.",
-                "The group is created with default settings if it does not exist."
+                "The group is created with default settings if it does not exist. With --subjects, it must have these filters."
             })
     @Nullable
     String group;
@@ -249,6 +250,7 @@ final class ConsumeCommand implements Callable<Integer> {
     private int asMember(String of) throws InterruptedException {
         QueueSettings defaults = QueueSettings.of(topic, of);
         QueueSettings settings = defaults.toBuilder()
+                .createWith(QueueGroupConfig.builder().subjects(subjects).build())
                 .partitions(partition == null ? List.of() : List.of(partition))
                 .prefetch((int) Math.max(1, Math.min(count, defaults.prefetch())))
                 .build();

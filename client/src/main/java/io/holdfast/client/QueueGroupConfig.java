@@ -180,6 +180,10 @@ public record QueueGroupConfig(
             return this;
         }
 
+        public Builder subjects(String... subjects) {
+            return subjects(List.of(subjects));
+        }
+
         public QueueGroupConfig build() {
             return new QueueGroupConfig(
                     start,

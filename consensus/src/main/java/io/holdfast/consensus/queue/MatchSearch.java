@@ -1,7 +1,7 @@
 package io.holdfast.consensus.queue;
 
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

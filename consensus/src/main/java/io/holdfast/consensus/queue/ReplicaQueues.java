@@ -1,9 +1,8 @@
 package io.holdfast.consensus.queue;
 
-import io.holdfast.consensus.Timer;
-import java.util.concurrent.TimeUnit;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
@@ -19,6 +18,7 @@ import io.holdfast.subject.SubjectFilter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**

@@ -2,7 +2,6 @@ package io.holdfast.consensus.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.holdfast.v1.ErrorReason;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
@@ -28,6 +27,7 @@ import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

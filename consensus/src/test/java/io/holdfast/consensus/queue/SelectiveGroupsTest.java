@@ -244,7 +244,8 @@ class SelectiveGroupsTest {
         assertThat(describe().getReadyIsUpperBound()).isTrue();
         assertThat(offsets(queues.acquire(5))).containsExactly(1L, 11L);
         assertThatThrownBy(() -> queues.acquire(5).join()).hasMessageContaining("damaged");
-        QueuePurge purge = QueuePurge.newBuilder().setPurgeId(1).setBeforeOffset(20).build();
+        QueuePurge purge =
+                QueuePurge.newBuilder().setPurgeId(1).setBeforeOffset(20).build();
         queues.coordinator.operators().purge(GROUP, purge).join();
 
         assertThat(offsets(queues.acquire(5))).containsExactly(21L);
