@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Publishes to subjects through any node. A subscriber follows some of a topic's subjects, and a queue group leases the others. Live
@@ -46,12 +47,13 @@ public final class SubjectWorkload extends Workload {
     private static final List<String> WAYS = List.of("follow", "lease", "live");
     private static final int PARTITIONS = 2;
     private static final int SUBJECTS_PER_WAY = 50;
-    private static final long PAUSE_MS = 40;
+    private static final long PAUSE_MS = 60;
     private static final int CALL_SECONDS = 3;
     private static final Duration FINAL_PATIENCE = Duration.ofMinutes(2);
 
     private final NodeConnections nodes;
     private final LiveSubscribers live;
+    private final AtomicLong nextValue = new AtomicLong();
     private final Follower follower = new Follower();
     private final Worker worker = new Worker();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
@@ -70,7 +72,7 @@ public final class SubjectWorkload extends Workload {
 
     @Override
     public void start() {
-        startClient("publisher", new Publisher());
+        WAYS.forEach(way -> startClient("publisher-" + way, random -> publishNext(way, random)));
         startClient("follower", follower);
         startClient("worker", worker);
         startClient("live", live::change);
@@ -103,33 +105,27 @@ public final class SubjectWorkload extends Workload {
                 message.getStored().getOffset());
     }
 
-    private final class Publisher implements Step {
-        private long nextValue;
-
-        @Override
-        public void take(Random random) {
-            String way = WAYS.get(random.nextInt(WAYS.size()));
-            boolean isLive = way.equals("live");
-            String subject = isLive ? live.anySubject(random) : "kept." + random.nextInt(SUBJECTS_PER_WAY) + "." + way;
-            long value = nextValue++;
-            long process = history().newProcess();
-            history().invoke(process, "subject-publish", List.of(way, value));
-            long began = System.nanoTime();
-            Type outcome;
-            try {
-                MessageResult result = publish(nodes.any(random), subject, Long.toString(value));
-                boolean isRefused = result.getError().getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
-                outcome = !result.hasError() ? Type.OK : isRefused ? Type.FAIL : Type.INFO;
-            } catch (StatusRuntimeException e) {
-                outcome = outcome(GrpcErrors.of(e));
-            }
-            history().complete(process, outcome, "subject-publish", List.of(way, value));
-            if (outcome == Type.OK && !isLive) {
-                acknowledged.add(value);
-                succeeded(began);
-            }
-            pause(PAUSE_MS);
+    private void publishNext(String way, Random random) {
+        boolean isLive = way.equals("live");
+        String subject = isLive ? live.anySubject(random) : "kept." + random.nextInt(SUBJECTS_PER_WAY) + "." + way;
+        long value = nextValue.getAndIncrement();
+        long process = history().newProcess();
+        history().invoke(process, "subject-publish", List.of(way, value));
+        long began = System.nanoTime();
+        Type outcome;
+        try {
+            MessageResult result = publish(nodes.any(random), subject, Long.toString(value));
+            boolean isRefused = result.getError().getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
+            outcome = !result.hasError() ? Type.OK : isRefused ? Type.FAIL : Type.INFO;
+        } catch (StatusRuntimeException e) {
+            outcome = outcome(GrpcErrors.of(e));
         }
+        history().complete(process, outcome, "subject-publish", List.of(way, value));
+        if (outcome == Type.OK && !isLive) {
+            acknowledged.add(value);
+            succeeded(began);
+        }
+        pause(PAUSE_MS);
     }
 
     /** Subscribes at one node for a few seconds, and continues at the next from its position. */
@@ -198,7 +194,7 @@ public final class SubjectWorkload extends Workload {
             } catch (StatusRuntimeException e) {
                 // The leases end, and the records come again.
             }
-            pause(5 * PAUSE_MS);
+            pause(4 * PAUSE_MS);
         }
     }
 
