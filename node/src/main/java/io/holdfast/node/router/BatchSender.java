@@ -28,6 +28,8 @@ final class BatchSender {
 
     static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
 
+    private static final long RETRY_AFTER_INTERNAL_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final HomeLog log;
     private final Timer timer;
     /** Guarded by this object, like {@link #epoch}. */
@@ -54,6 +56,7 @@ final class BatchSender {
                     ERROR_REASON_UNAVAILABLE,
                     ERROR_REASON_OVERLOADED,
                     ERROR_REASON_QUOTA_EXCEEDED,
+                    ERROR_REASON_PARTITION_NOT_FOUND,
                     ERROR_REASON_DEADLINE_EXPIRED -> true;
             default -> false;
         };
@@ -129,6 +132,9 @@ final class BatchSender {
                 ended.complete(results);
             } else if (timer.nanoTime() - deadlineNanos < 0 && (isTemporary(first) || changesProducer(first))) {
                 timer.schedule(this, RETRY_NANOS);
+            } else if (timer.nanoTime() - deadlineNanos < 0 && first.getReason() == ErrorReason.ERROR_REASON_INTERNAL) {
+                // A leader that stops can fail in any way. Each such attempt writes to its log.
+                timer.schedule(this, RETRY_AFTER_INTERNAL_NANOS);
             } else {
                 ended.complete(
                         results.stream().map(result -> last(result, first)).toList());

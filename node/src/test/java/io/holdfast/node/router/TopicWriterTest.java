@@ -147,6 +147,17 @@ class TopicWriterTest {
     }
 
     @Test
+    void shouldRepeatABatchAfterAnUnexpectedFailureOfItsLeader() {
+        add("orders.a", "1");
+
+        onlyCall().answer().completeExceptionally(Refusal.of(ErrorReason.ERROR_REASON_INTERNAL, "stopped"));
+        time.pass(Duration.ofSeconds(1));
+        log.answerAll(time);
+
+        assertThat(log.values()).containsExactly("1");
+    }
+
+    @Test
     void shouldBecomeAnotherProducerIfAClientHasTakenItsId() {
         add("orders.a", "1");
 
