@@ -12,4 +12,4 @@ import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("only-ratis")
 @DisabledIfEnvironmentVariable(named = "HOLDFAST_PARTITIONS_ENGINE", matches = "shared")
-@interface OnlyOnRatis {}
+public @interface OnlyOnRatis {}

@@ -1,17 +1,16 @@
 package io.holdfast.chaos.subject;
 
-import io.holdfast.client.Position;
-import io.holdfast.v1.TopicServiceGrpc;
-import io.holdfast.v1.GetTopicRequest;
-import io.grpc.StatusRuntimeException;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.OnlyOnRatis;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
@@ -23,6 +22,7 @@ import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.BackupServiceGrpc;
+import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.ReadRequest;
@@ -31,6 +31,7 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
+import io.holdfast.v1.TopicServiceGrpc;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -117,13 +118,17 @@ class RouterIT {
     }
 
     @Test
+    @OnlyOnRatis
     void shouldLetAFedPartitionHibernateAndFeedTheRecordThatActivatesIt() throws IOException {
         int node = create("resting", 1);
         try (Connection subscriber = new Connection(node)) {
             subscriber.subscribe("resting.*");
             producer.send(record("resting", "before")).join();
-            await("hibernation", PATIENCE, () -> cluster.replicas(client, node, "resting").values().stream()
-                    .anyMatch(replica -> replica.role() == ReplicaRole.HIBERNATED));
+            await(
+                    "hibernation",
+                    PATIENCE,
+                    () -> cluster.replicas(client, node, "resting").values().stream()
+                            .anyMatch(replica -> replica.role() == ReplicaRole.HIBERNATED));
 
             producer.send(record("resting", "after")).join();
 
@@ -149,11 +154,13 @@ class RouterIT {
         try (Connection publisher = new Connection(node)) {
             List<String> sent = publishDuring(publisher, "growing", () -> {
                 client.topics().update("growing", config -> config.partitions(2));
-                await("messages in the new partition", PATIENCE, () -> client.topics()
-                        .offsets("growing", Position.latest())
-                        .stream()
-                        .filter(end -> end > 0)
-                        .count() == 2);
+                await(
+                        "messages in the new partition",
+                        PATIENCE,
+                        () -> client.topics().offsets("growing", Position.latest()).stream()
+                                        .filter(end -> end > 0)
+                                        .count()
+                                == 2);
             });
 
             List<String> stored = stored(node, "growing", 0);
@@ -195,7 +202,11 @@ class RouterIT {
             TopicServiceGrpc.TopicServiceBlockingStub topics = TopicServiceGrpc.newBlockingStub(cluster.channel(node));
             await("the topic on each node", PATIENCE, () -> {
                 try {
-                    return topics.getTopic(GetTopicRequest.newBuilder().setName(topic).setLinearizable(true).build()).hasTopic();
+                    return topics.getTopic(GetTopicRequest.newBuilder()
+                                    .setName(topic)
+                                    .setLinearizable(true)
+                                    .build())
+                            .hasTopic();
                 } catch (StatusRuntimeException notYet) {
                     return false;
                 }
