@@ -116,6 +116,25 @@ class AwkwardDataIT {
     }
 
     @Test
+    void shouldShowEachMessageUnchangedToSubscribers() throws Exception {
+        String subject = "odd.\u00fc+%&#/\"\\;=.a*.>b.\ud83d\ude00";
+        client.topics().update(newTopic(), config -> config.subjects("odd.>"));
+        try (GrpcDoor grpc = new GrpcDoor(node);
+                HttpDoor http = new HttpDoor(node)) {
+            List<Content> written = new ArrayList<>(awkward.records(RECORDS, grpc::takesTime));
+            written.addAll(awkward.records(RECORDS, http::takesTime));
+
+            grpc.publishMessages(subject, written.subList(0, RECORDS));
+            http.publishMessages(subject, written.subList(RECORDS, written.size()));
+
+            List<Content> stored =
+                    written.stream().map(content -> content.withSubject(subject)).toList();
+            assertThat(grpc.subscribe(stored.size(), subject)).as("seed %d", SEED).isEqualTo(stored);
+            assertThat(http.subscribe(stored.size(), subject)).as("seed %d", SEED).isEqualTo(stored);
+        }
+    }
+
+    @Test
     void shouldRedriveDeadLettersUnchanged() {
         String topic = newTopic();
         List<Content> written = awkward.records(RECORDS, time -> true);

@@ -2,6 +2,12 @@ package io.holdfast.chaos.awkward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.Iterator;
+import io.holdfast.v1.SubscribeResponse;
+import io.holdfast.v1.SubscribeRequest;
+import io.holdfast.v1.PublishMessagesRequest;
+import io.holdfast.v1.SubjectServiceGrpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.grpc.ManagedChannel;
@@ -29,9 +35,16 @@ final class GrpcDoor implements Door {
     @Override
     public void write(String topic, List<Content> records) {
         PublishRequest.Builder request = PublishRequest.newBuilder().setTopic(topic);
-        for (Content content : records) {
+        records.forEach(content -> request.addRecords(record(content)));
+        assertThat(LogServiceGrpc.newBlockingStub(channel)
+                        .publish(request.build())
+                        .getResultsList())
+                .noneMatch(result -> result.hasError());
+    }
+
+    private static Record.Builder record(Content content) {
             Instant time = Instant.ofEpochMilli(content.timestampMs());
-            Record.Builder record = request.addRecordsBuilder()
+            Record.Builder record = Record.newBuilder()
                     .setEventTime(Timestamp.newBuilder()
                             .setSeconds(time.getEpochSecond())
                             .setNanos(time.getNano()));
@@ -49,11 +62,29 @@ final class GrpcDoor implements Door {
                     header.setValue(ByteString.fromHex(attribute.value()));
                 }
             }
-        }
-        assertThat(LogServiceGrpc.newBlockingStub(channel)
-                        .publish(request.build())
+        return record;
+    }
+
+    void publishMessages(String subject, List<Content> records) {
+        PublishMessagesRequest.Builder request = PublishMessagesRequest.newBuilder();
+        records.forEach(content -> request.addRecords(record(content).setSubject(subject)));
+        assertThat(SubjectServiceGrpc.newBlockingStub(channel)
+                        .publishMessages(request.build())
                         .getResultsList())
-                .noneMatch(result -> result.hasError());
+                .allMatch(result -> result.hasStored());
+    }
+
+    List<Content> subscribe(int count, String filter) {
+        Iterator<SubscribeResponse> responses = SubjectServiceGrpc.newBlockingStub(channel)
+                .subscribe(SubscribeRequest.newBuilder()
+                        .addSubjects(filter)
+                        .setStart(Start.newBuilder().setEarliest(true))
+                        .build());
+        List<Content> records = new ArrayList<>();
+        while (records.size() < count) {
+            responses.next().getMessagesList().forEach(message -> records.add(content(message.getRecord())));
+        }
+        return records;
     }
 
     @Override

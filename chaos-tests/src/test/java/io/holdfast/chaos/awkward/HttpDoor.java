@@ -3,6 +3,7 @@ package io.holdfast.chaos.awkward;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URLEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -44,9 +45,17 @@ final class HttpDoor implements Door {
 
     @Override
     public void write(String topic, List<Content> records) throws IOException, InterruptedException {
+        post("/v1/topics/" + topic + "/records", "", records);
+    }
+
+    void publishMessages(String subject, List<Content> records) throws IOException, InterruptedException {
+        post("/v1/messages", subject, records);
+    }
+
+    private void post(String path, String subject, List<Content> records) throws IOException, InterruptedException {
         ObjectNode request = JSON.createObjectNode();
         for (Content content : records) {
-            ObjectNode record = request.withArray("records").addObject();
+            ObjectNode record = request.withArray("records").addObject().put("subject", subject);
             record.put("eventTime", Instant.ofEpochMilli(content.timestampMs()).toString());
             put(record, "key", content.key());
             put(record, "value", content.value());
@@ -59,7 +68,7 @@ final class HttpDoor implements Door {
                 }
             }
         }
-        assertThat(call("POST", "/v1/topics/" + topic + "/records", request.toString())
+        assertThat(call("POST", path, request.toString())
                         .findValues("error"))
                 .isEmpty();
     }
@@ -124,11 +133,18 @@ final class HttpDoor implements Door {
     }
 
     private List<Content> follow(int count, String topic) throws IOException, InterruptedException {
+        return events(count, "/v1/topics/" + topic + "/records?from=earliest");
+    }
+
+    List<Content> subscribe(int count, String filter) throws IOException, InterruptedException {
+        return events(count, "/v1/messages?from=earliest&subjects=" + URLEncoder.encode(filter, UTF_8));
+    }
+
+    private List<Content> events(int count, String path) throws IOException, InterruptedException {
         List<Content> records = new ArrayList<>();
-        HttpRequest request =
-                request("/v1/topics/" + topic + "/records?from=earliest").build();
+        HttpRequest request = request(path).build();
         try (Stream<String> lines = http.send(request, BodyHandlers.ofLines()).body()) {
-            for (String line : lines.filter(one -> one.startsWith("data: ") && !one.equals("data: {}"))
+            for (String line : lines.filter(one -> one.startsWith("data: ") && one.contains("\"record\":"))
                     .limit(count)
                     .toList()) {
                 records.add(content(JSON.readTree(line.substring("data: ".length()))));

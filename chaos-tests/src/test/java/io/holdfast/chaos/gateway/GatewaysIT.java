@@ -191,6 +191,79 @@ class GatewaysIT {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"GRPC", "HTTP"})
+    void shouldNeedOnlyThePermissionsOfListedSubjects(Protocol protocol) {
+        Scene scene = scene(protocol);
+        String filter = scene.name + ".*";
+        scene.createTopic();
+        client.topics().update(scene.name, config -> config.subjects(filter));
+        Login login = newUser(scene);
+        try (SubjectGateway gateway = (SubjectGateway) protocol.open(login)) {
+            assertRefused(Refused.Kind.DENIED, () -> gateway.publishMessage(scene.name + ".a", "refused"));
+            assertThat(audit.take(login.user())).singleElement().asString().startsWith("PublishMessages refused");
+            assertRefused(Refused.Kind.DENIED, () -> gateway.subscribe(filter));
+            assertThat(audit.take(login.user())).singleElement().asString().startsWith("Subscribe refused");
+
+            client.security().grant(publishAndConsume(login, ResourceType.SUBJECT, filter));
+            gateway.publishMessage(scene.name + ".a", "c");
+
+            try (Stream<String> values = gateway.subscribe(filter)) {
+                assertThat(values.findFirst()).hasValue("c");
+            }
+            try (Stream<String> values = gateway.subscribe(filter)) {
+                client.security().revoke(publishAndConsume(login, ResourceType.SUBJECT, filter));
+                assertRefused(Refused.Kind.DENIED, values::toList);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GRPC", "HTTP"})
+    void shouldNeedThePermissionsOfATopicForItsName(Protocol protocol) {
+        Scene scene = scene(protocol);
+        scene.createTopic();
+        Login login = newUser(scene);
+        client.security().grant(publishAndConsume(login, ResourceType.SUBJECT, scene.name));
+        try (SubjectGateway gateway = (SubjectGateway) protocol.open(login)) {
+            assertRefused(Refused.Kind.DENIED, () -> gateway.publishMessage(scene.name, "refused"));
+            assertRefused(Refused.Kind.DENIED, () -> gateway.subscribe(scene.name));
+
+            client.security().grant(publishAndConsume(login, ResourceType.TOPIC, scene.name));
+            gateway.publishMessage(scene.name, "c");
+
+            try (Stream<String> values = gateway.subscribe(scene.name)) {
+                assertThat(values.limit(3).toList()).containsExactly("a", "b", "c");
+            }
+            try (Stream<String> values = gateway.subscribe(scene.name)) {
+                client.security().revoke(publishAndConsume(login, ResourceType.TOPIC, scene.name));
+                assertRefused(Refused.Kind.DENIED, values::toList);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GRPC", "HTTP"})
+    void shouldDelayStoredMessagesAfterTheConsumeRate(Protocol protocol) {
+        Scene scene = scene(protocol);
+        limited(protocol, scene, user -> user.consumeBytesPerSecond(BYTES_PER_SECOND), (gateway, login) -> {
+            client.security().grant(publishAndConsume(login, ResourceType.SUBJECT, scene.name));
+            gateway.publish(scene.name, LARGE);
+            Runnable follow = () -> {
+                try (Stream<String> values = ((SubjectGateway) gateway).subscribe(scene.name)) {
+                    assertThat(values.anyMatch(LARGE::equals)).isTrue();
+                }
+            };
+            assertThat(timeFor(2, follow)).isGreaterThan(LEAST);
+        });
+    }
+
+    private static List<Permission> publishAndConsume(Login login, ResourceType type, String resource) {
+        return Stream.of(Action.PUBLISH, Action.CONSUME)
+                .map(action -> new Permission(login.user(), action, type, resource))
+                .toList();
+    }
+
     /** Runs a test as a user with limits, who may publish to the topic of a scene and read it. */
     private static void limited(
             Protocol protocol, Scene scene, Consumer<UserUpdate> limits, BiConsumer<Gateway, Login> test) {

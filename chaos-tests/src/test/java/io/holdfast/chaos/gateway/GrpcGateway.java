@@ -1,5 +1,11 @@
 package io.holdfast.chaos.gateway;
 
+import java.util.stream.Stream;
+import java.util.Iterator;
+import io.holdfast.v1.SubscribeResponse;
+import io.holdfast.v1.SubscribeRequest;
+import io.holdfast.v1.PublishMessagesRequest;
+import io.holdfast.v1.SubjectServiceGrpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.util.Durations;
@@ -72,7 +78,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The calls of gRPC that have one response. */
-final class GrpcGateway implements Gateway {
+final class GrpcGateway implements SubjectGateway {
     private final ManagedChannel connection;
     private final Channel channel;
 
@@ -208,6 +214,39 @@ final class GrpcGateway implements Gateway {
                 .stream()
                 .map(GrpcGateway::value)
                 .toList();
+    }
+
+    @Override
+    public void publishMessage(String subject, String value) {
+        check(call(
+                        SubjectServiceGrpc.getPublishMessagesMethod(),
+                        PublishMessagesRequest.newBuilder()
+                                .addRecords(Record.newBuilder().setSubject(subject).setValue(ByteString.copyFromUtf8(value)))
+                                .build())
+                .getResults(0)
+                .getError());
+    }
+
+    @Override
+    public Stream<String> subscribe(String filter) {
+        Iterator<SubscribeResponse> responses = SubjectServiceGrpc.newBlockingStub(channel)
+                .subscribe(SubscribeRequest.newBuilder()
+                        .addSubjects(filter)
+                        .setStart(Start.newBuilder().setEarliest(true))
+                        .build());
+        next(responses);
+        return Stream.generate(() -> next(responses))
+                .flatMap(response -> response.getMessagesList().stream())
+                .map(message -> message.getRecord().getValue().toStringUtf8());
+    }
+
+    private static SubscribeResponse next(Iterator<SubscribeResponse> responses) {
+        try {
+            return responses.next();
+        } catch (StatusRuntimeException e) {
+            Refusal refusal = Errors.refusal(e);
+            throw Refused.ofApi(refusal.reason().name(), refusal.message());
+        }
     }
 
     @Override

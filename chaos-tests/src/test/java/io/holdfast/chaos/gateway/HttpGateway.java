@@ -1,5 +1,6 @@
 package io.holdfast.chaos.gateway;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.RunningCluster;
@@ -15,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The API as JSON. Bodies are written with single quotes. */
-final class HttpGateway implements Gateway {
+final class HttpGateway implements SubjectGateway {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Login login;
@@ -31,6 +32,10 @@ final class HttpGateway implements Gateway {
 
     /** Sends a request, and returns whatever the node answers. */
     HttpResponse<String> send(String method, String path, String body) {
+        return send(method, path, body, BodyHandlers.ofString());
+    }
+
+    private <T> HttpResponse<T> send(String method, String path, String body, HttpResponse.BodyHandler<T> answer) {
         String node = URI.create(login.cluster().metricsUrl(Login.NODE)).getAuthority();
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create((login.isEncrypted() ? "https://" : "http://") + node + path))
@@ -39,7 +44,7 @@ final class HttpGateway implements Gateway {
                 .header("Content-Type", "application/json")
                 .method(method, BodyPublishers.ofString(body.replace('\'', '"')));
         try {
-            return http.send(request.build(), BodyHandlers.ofString());
+            return http.send(request.build(), answer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -47,14 +52,17 @@ final class HttpGateway implements Gateway {
         }
     }
 
+    private static JsonNode parse(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(json, e);
+        }
+    }
+
     private JsonNode call(String method, String path, String body) {
         HttpResponse<String> response = send(method, "/v1/" + path, body);
-        JsonNode answer;
-        try {
-            answer = JSON.readTree(response.body());
-        } catch (IOException e) {
-            throw new UncheckedIOException(response.body(), e);
-        }
+        JsonNode answer = parse(response.body());
         JsonNode error = response.statusCode() == 200 ? answer.findPath("error") : answer;
         if (!error.isMissingNode()) {
             throw Refused.ofApi(error.path("reason").asText(), error.toString());
@@ -113,6 +121,32 @@ final class HttpGateway implements Gateway {
     @Override
     public List<String> read(String topic) {
         return get("topics/" + topic + "/partitions/0/records?start.offset=0").findValuesAsText("value");
+    }
+
+    @Override
+    public void publishMessage(String subject, String value) {
+        call("POST", "messages", "{'records':[{'subject':'%s','value':'%s'}]}".formatted(subject, value));
+    }
+
+    @Override
+    public Stream<String> subscribe(String filter) {
+        HttpResponse<Stream<String>> response =
+                send("GET", "/v1/messages?from=earliest&subjects=" + filter, "", BodyHandlers.ofLines());
+        if (response.statusCode() != 200) {
+            response.body().forEach(problem -> unlessProblem(parse(problem)));
+        }
+        return response.body()
+                .filter(line -> line.startsWith("data: "))
+                .map(line -> unlessProblem(parse(line.substring("data: ".length()))))
+                .filter(data -> data.has("record"))
+                .map(message -> message.at("/record/value").asText());
+    }
+
+    private static JsonNode unlessProblem(JsonNode data) {
+        if (data.has("reason")) {
+            throw Refused.ofApi(data.get("reason").asText(), data.toString());
+        }
+        return data;
     }
 
     @Override
