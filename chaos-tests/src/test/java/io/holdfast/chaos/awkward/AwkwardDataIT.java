@@ -127,10 +127,15 @@ class AwkwardDataIT {
             grpc.publishMessages(subject, written.subList(0, RECORDS));
             http.publishMessages(subject, written.subList(RECORDS, written.size()));
 
-            List<Content> stored =
-                    written.stream().map(content -> content.withSubject(subject)).toList();
-            assertThat(grpc.subscribe(stored.size(), subject)).as("seed %d", SEED).isEqualTo(stored);
-            assertThat(http.subscribe(stored.size(), subject)).as("seed %d", SEED).isEqualTo(stored);
+            List<Content> stored = written.stream()
+                    .map(content -> content.withSubject(subject))
+                    .toList();
+            assertThat(grpc.subscribe(stored.size(), subject))
+                    .as("seed %d", SEED)
+                    .isEqualTo(stored);
+            assertThat(http.subscribe(stored.size(), subject))
+                    .as("seed %d", SEED)
+                    .isEqualTo(stored);
         }
     }
 

@@ -2,12 +2,6 @@ package io.holdfast.chaos.awkward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.Iterator;
-import io.holdfast.v1.SubscribeResponse;
-import io.holdfast.v1.SubscribeRequest;
-import io.holdfast.v1.PublishMessagesRequest;
-import io.holdfast.v1.SubjectServiceGrpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.grpc.ManagedChannel;
@@ -15,12 +9,18 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.testing.EmbeddedNode;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PublishMessagesRequest;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
+import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.SubscribeRequest;
+import io.holdfast.v1.SubscribeResponse;
 import io.holdfast.v1.TopicPartition;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -43,25 +43,24 @@ final class GrpcDoor implements Door {
     }
 
     private static Record.Builder record(Content content) {
-            Instant time = Instant.ofEpochMilli(content.timestampMs());
-            Record.Builder record = Record.newBuilder()
-                    .setEventTime(Timestamp.newBuilder()
-                            .setSeconds(time.getEpochSecond())
-                            .setNanos(time.getNano()));
-            if (content.key() != null) {
-                record.setKey(ByteString.fromHex(content.key()));
+        Instant time = Instant.ofEpochMilli(content.timestampMs());
+        Record.Builder record = Record.newBuilder()
+                .setEventTime(
+                        Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()));
+        if (content.key() != null) {
+            record.setKey(ByteString.fromHex(content.key()));
+        }
+        if (content.value() != null) {
+            record.setValue(ByteString.fromHex(content.value()));
+        }
+        for (Content.Attribute attribute : content.headers()) {
+            Header.Builder header = record.addHeadersBuilder().setName(attribute.name());
+            if (attribute.value() == null) {
+                header.setNoValue(true);
+            } else {
+                header.setValue(ByteString.fromHex(attribute.value()));
             }
-            if (content.value() != null) {
-                record.setValue(ByteString.fromHex(content.value()));
-            }
-            for (Content.Attribute attribute : content.headers()) {
-                Header.Builder header = record.addHeadersBuilder().setName(attribute.name());
-                if (attribute.value() == null) {
-                    header.setNoValue(true);
-                } else {
-                    header.setValue(ByteString.fromHex(attribute.value()));
-                }
-            }
+        }
         return record;
     }
 

@@ -3,7 +3,6 @@ package io.holdfast.chaos.awkward;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.URLEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -13,6 +12,7 @@ import io.holdfast.chaos.RunningCluster;
 import io.holdfast.testing.EmbeddedNode;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -68,9 +68,7 @@ final class HttpDoor implements Door {
                 }
             }
         }
-        assertThat(call("POST", path, request.toString())
-                        .findValues("error"))
-                .isEmpty();
+        assertThat(call("POST", path, request.toString()).findValues("error")).isEmpty();
     }
 
     private static void put(ObjectNode object, String name, String hex) {

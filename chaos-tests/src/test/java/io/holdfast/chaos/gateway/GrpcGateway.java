@@ -1,11 +1,5 @@
 package io.holdfast.chaos.gateway;
 
-import java.util.stream.Stream;
-import java.util.Iterator;
-import io.holdfast.v1.SubscribeResponse;
-import io.holdfast.v1.SubscribeRequest;
-import io.holdfast.v1.PublishMessagesRequest;
-import io.holdfast.v1.SubjectServiceGrpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.util.Durations;
@@ -50,6 +44,7 @@ import io.holdfast.v1.Ownership;
 import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Permission;
 import io.holdfast.v1.PollRequest;
+import io.holdfast.v1.PublishMessagesRequest;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
@@ -61,6 +56,9 @@ import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.SeekQueueGroupRequest;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StoredRecord;
+import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.SubscribeRequest;
+import io.holdfast.v1.SubscribeResponse;
 import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicPartition;
@@ -75,7 +73,9 @@ import io.holdfast.v1.UserLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The calls of gRPC that have one response. */
 final class GrpcGateway implements SubjectGateway {
@@ -221,7 +221,9 @@ final class GrpcGateway implements SubjectGateway {
         check(call(
                         SubjectServiceGrpc.getPublishMessagesMethod(),
                         PublishMessagesRequest.newBuilder()
-                                .addRecords(Record.newBuilder().setSubject(subject).setValue(ByteString.copyFromUtf8(value)))
+                                .addRecords(Record.newBuilder()
+                                        .setSubject(subject)
+                                        .setValue(ByteString.copyFromUtf8(value)))
                                 .build())
                 .getResults(0)
                 .getError());

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.gateway;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.RunningCluster;
@@ -14,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The API as JSON. Bodies are written with single quotes. */
 final class HttpGateway implements SubjectGateway {
