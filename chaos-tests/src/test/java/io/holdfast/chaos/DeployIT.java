@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -61,20 +62,26 @@ class DeployIT {
 
     @Test
     void composeForTheHostAdvertisesThePortsThatItMaps() throws Exception {
-        for (JsonNode service : new YAMLMapper()
-                .readTree(DEPLOY.resolve("compose.host.yaml").toFile())
-                .get("services")) {
+        assertMaps(
+                "compose.host.yaml",
+                config -> List.of(
+                        config.advertised().api() + ":" + config.apiPort(),
+                        config.advertised().kafka() + ":" + config.gatewayPort("kafka")));
+        assertMaps(
+                "compose.nats.yaml",
+                config -> List.of(config.advertised().gateways().get("nats") + ":" + config.gatewayPort("nats")));
+    }
+
+    private static void assertMaps(String file, Function<NodeConfig, List<String>> ports) throws Exception {
+        for (JsonNode service :
+                new YAMLMapper().readTree(DEPLOY.resolve(file).toFile()).get("services")) {
             Map<String, String> environment = new HashMap<>();
             service.get("environment")
                     .properties()
                     .forEach(one -> environment.put(one.getKey(), one.getValue().asText()));
             NodeConfig config = ConfigSource.load(null, environment, List.of());
 
-            assertThat(service.get("ports"))
-                    .extracting(JsonNode::asText)
-                    .containsExactly(
-                            config.advertised().api() + ":" + config.apiPort(),
-                            config.advertised().kafka() + ":" + config.gatewayPort("kafka"));
+            assertThat(service.get("ports")).extracting(JsonNode::asText).containsExactlyElementsOf(ports.apply(config));
         }
     }
 

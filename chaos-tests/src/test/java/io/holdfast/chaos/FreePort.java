@@ -1,9 +1,6 @@
 package io.holdfast.chaos;
 
 import io.holdfast.cli.local.LocalCluster;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -19,13 +16,14 @@ public final class FreePort {
     private FreePort() {}
 
     public static int find() {
-        return find(FreePort::isFree);
+        return find(LocalCluster::isFree);
     }
 
     /** A value for {@code --port} of {@code holdfast dev} and {@code holdfast up}, such that all ports of so many nodes are free. */
     static int findForNodes(int nodes) {
         return find(first -> IntStream.range(first, first + PORTS_PER_NODE * nodes)
-                .allMatch(port -> isFree(port) && isFree(LocalCluster.kafkaPort(port))));
+                .flatMap(port -> IntStream.of(port, LocalCluster.kafkaPort(port), LocalCluster.natsPort(port)))
+                .allMatch(LocalCluster::isFree));
     }
 
     private static int find(IntPredicate isUsable) {
@@ -34,13 +32,5 @@ public final class FreePort {
                 .filter(isUsable)
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

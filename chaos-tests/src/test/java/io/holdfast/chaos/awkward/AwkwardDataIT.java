@@ -3,6 +3,7 @@ package io.holdfast.chaos.awkward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.awkward.AdminDoor.Committed;
 import io.holdfast.cli.Main;
@@ -16,6 +17,9 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.testing.EmbeddedNode;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Subscription;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,6 +92,31 @@ class AwkwardDataIT {
         backUpAndRestore(topic);
         try (JavaDoor door = new JavaDoor(restored)) {
             assertThat(door.read(topic)).as("seed %d", SEED).containsExactlyElementsOf(written);
+        }
+    }
+
+    /** NATS has no keys, and only some headers. So it shows the values, and no header breaks its client. */
+    @Test
+    void shouldShowEachValueToANatsSubscriber() throws Exception {
+        String topic = newTopic();
+        client.topics().update(topic, config -> config.subjects("awkward.>"));
+        List<Content> written = awkward.records(RECORDS, time -> true);
+        try (NatsClients nats = new NatsClients();
+                Producer producer = client.newProducer()) {
+            Connection subscriber = nats.connect(node.natsUrl());
+            Subscription subscription = subscriber.subscribe("awkward.*");
+            subscriber.flush(RunningCluster.PATIENCE);
+
+            written.forEach(content -> producer.send(JavaDoor.record(topic, content).withSubject("awkward.data")));
+
+            for (Content content : written) {
+                Message message = NatsClients.next(subscription);
+                assertThat(message.getSubject()).isEqualTo("awkward.data");
+                assertThat(Content.hex(message.getData()))
+                        .as("seed %d", SEED)
+                        .isEqualTo(content.value() == null ? "" : content.value());
+            }
+            assertThat(subscriber.getStatistics().getReconnects()).isZero();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.gateway.Operations.Need;
 import io.holdfast.chaos.gateway.Operations.Row;
@@ -14,7 +15,13 @@ import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.UserUpdate;
+import io.nats.client.Connection;
+import io.nats.client.Subscription;
+import com.google.common.net.HostAndPort;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -54,7 +61,7 @@ class GatewaysIT {
     @BeforeAll
     static void start() throws IOException {
         audit = new AuditLines();
-        cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.KAFKA));
+        cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.KAFKA, RunningCluster.NATS));
         client = cluster.connect();
         client.security().createUser(Login.ADMINISTRATOR, Login.PASSWORD, List.of("administrator"));
         for (Protocol protocol : Protocol.values()) {
@@ -388,5 +395,71 @@ class GatewaysIT {
             assertThatThrownBy(() -> wrong.exchange(("\0" + login.user() + "\0guessed").getBytes(UTF_8)))
                     .isInstanceOf(Refused.class);
         }
+    }
+
+    private static Connection connect(NatsClients nats, Login login, String password) throws Exception {
+        return nats.connect(
+                cluster.natsAddress(Login.NODE),
+                options -> options.sslContext(login.tls()).userInfo(login.user(), password));
+    }
+
+    /** NATS has none of the operations of the table: it only publishes and subscribes. */
+    @Test
+    void shouldCheckAndAuditTheSubjectsOfNatsClients() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        Login login = newUser(scene);
+        String subject = scene.name + ".a";
+        List<Permission> consume =
+                List.of(new Permission(login.user(), Action.CONSUME, ResourceType.SUBJECT, scene.name + ".*"));
+        client.security().grant(consume);
+        try (NatsClients nats = new NatsClients()) {
+            Connection user = connect(nats, login, Login.PASSWORD);
+            Subscription permitted = user.subscribe(subject);
+            user.subscribe(scene.name + ".>", "group");
+            user.publish(subject, "refused".getBytes(UTF_8));
+            assertThat(List.of(nats.nextError(), nats.nextError()))
+                    .containsExactlyInAnyOrder(
+                            "Permissions Violation for Subscription to \"" + scene.name + ".>\" using queue \"group\"",
+                            "Permissions Violation for Publish to \"" + subject + "\"");
+            assertThat(audit.take(login.user())).hasSize(2).allMatch(line -> line.contains(" refused "));
+
+            connect(nats, login.ofAdministrator(), Login.PASSWORD).publish(subject, "permitted".getBytes(UTF_8));
+            assertThat(NatsClients.next(permitted).getData()).asString(UTF_8).isEqualTo("permitted");
+
+            client.security().revoke(consume);
+            assertThat(nats.nextError()).isEqualTo("Permissions Violation for Subscription to \"" + subject + "\"");
+        }
+    }
+
+    @Test
+    void shouldRefuseNatsClientsWithoutCredentialsOrAboveTheLimitOfConnections() throws Exception {
+        Login login = newUser(scene(Protocol.GRPC));
+        client.security().updateUser(login.user(), user -> user.connections(1));
+        String credentials = "\"user\":\"" + login.user() + "\",\"pass\":";
+
+        assertThat(answerToNatsLogin(login, "")).isEqualTo("-ERR 'Authorization Violation'");
+        assertThat(answerToNatsLogin(login, "\"auth_token\":\"guessed\"")).isEqualTo("-ERR 'Authorization Violation'");
+        assertThat(answerToNatsLogin(login, credentials + "\"guessed\"")).isEqualTo("-ERR 'Authorization Violation'");
+        try (NatsClients nats = new NatsClients()) {
+            connect(nats, login, Login.PASSWORD);
+            assertThat(answerToNatsLogin(login, credentials + '"' + Login.PASSWORD + '"'))
+                    .isEqualTo("-ERR 'maximum connections exceeded'");
+        }
+    }
+
+    /** Without jnats, which waits for its whole timeout after a refusal. */
+    private static String answerToNatsLogin(Login login, String fields) throws IOException {
+        HostAndPort node = HostAndPort.fromString(cluster.natsAddress(Login.NODE));
+        try (Socket plain = new Socket(node.getHost(), node.getPort())) {
+            assertThat(firstLine(plain)).startsWith("INFO ").contains("\"tls_required\":true");
+            try (Socket tls = login.tls().getSocketFactory().createSocket(plain, node.getHost(), node.getPort(), true)) {
+                tls.getOutputStream().write(("CONNECT {" + fields + "}\r\n").getBytes(UTF_8));
+                return firstLine(tls);
+            }
+        }
+    }
+
+    private static String firstLine(Socket socket) throws IOException {
+        return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
     }
 }
