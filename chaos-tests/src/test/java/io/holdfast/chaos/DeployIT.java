@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -81,7 +81,9 @@ class DeployIT {
                     .forEach(one -> environment.put(one.getKey(), one.getValue().asText()));
             NodeConfig config = ConfigSource.load(null, environment, List.of());
 
-            assertThat(service.get("ports")).extracting(JsonNode::asText).containsExactlyElementsOf(ports.apply(config));
+            assertThat(service.get("ports"))
+                    .extracting(JsonNode::asText)
+                    .containsExactlyElementsOf(ports.apply(config));
         }
     }
 

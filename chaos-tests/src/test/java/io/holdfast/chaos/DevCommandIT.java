@@ -47,7 +47,9 @@ class DevCommandIT {
                 assertThat(console).asString(StandardCharsets.UTF_8).contains("console.js");
             }
             try (NatsClients nats = new NatsClients()) {
-                assertThat(nats.connect("127.0.0.1:" + LocalCluster.natsPort(port)).getMaxPayload()).isEqualTo(1 << 20);
+                assertThat(nats.connect("127.0.0.1:" + LocalCluster.natsPort(port))
+                                .getMaxPayload())
+                        .isEqualTo(1 << 20);
             }
             assertThat(data).isNotEmptyDirectory();
             dev.process().destroy();

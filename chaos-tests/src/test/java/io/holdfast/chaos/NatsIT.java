@@ -88,7 +88,10 @@ class NatsIT {
 
     /** Returns when every node knows the topic. */
     private static void createHome(String topic, TopicConfig.Builder config) {
-        client.topics().create(topic, config.partitions(1).replicas(3).subjects(topic + ".>").build());
+        client.topics()
+                .create(
+                        topic,
+                        config.partitions(1).replicas(3).subjects(topic + ".>").build());
         cluster.leaderOf(client, topic, 0);
         for (int id = 1; id <= 3; id++) {
             cluster.awaitCaughtUp(client, id, topic, 0, 0, PATIENCE);
@@ -153,12 +156,13 @@ class NatsIT {
         awaitKnown(service, asking);
 
         assertThat(text(asking.request("shout", bytes("hello"), PATIENCE))).isEqualTo("hello!");
-        assertThatThrownBy(() -> asking.requestWithTimeout("nobody", null, PATIENCE).get())
+        assertThatThrownBy(() ->
+                        asking.requestWithTimeout("nobody", null, PATIENCE).get())
                 .cause()
                 .isInstanceOf(JetStreamStatusException.class)
                 .hasMessageContaining("503");
-        assertThatThrownBy(() ->
-                        asking.requestWithTimeout("$JS.API.INFO", null, PATIENCE).get())
+        assertThatThrownBy(() -> asking.requestWithTimeout("$JS.API.INFO", null, PATIENCE)
+                        .get())
                 .hasMessageContaining("503");
     }
 
@@ -192,7 +196,8 @@ class NatsIT {
             return publisher.getStatistics().getErrs() > 0;
         });
 
-        assertThat(nats.nextError()).startsWith("Permissions Violation for Publish to \"timed.a\": storing the message has failed");
+        assertThat(nats.nextError())
+                .startsWith("Permissions Violation for Publish to \"timed.a\": storing the message has failed");
         publisher.flush(PATIENCE);
         assertThat(publisher.getStatistics().getReconnects()).isZero();
     }
@@ -204,7 +209,8 @@ class NatsIT {
         Connection moving = nats.connect(
                 cluster.natsAddress(3), options -> options.connectionListener((from, event) -> events.add(event)));
         Subscription subscription = moving.subscribe("alerts");
-        RunningCluster.await("the other nodes", PATIENCE, () -> moving.getServers().size() == 3);
+        RunningCluster.await(
+                "the other nodes", PATIENCE, () -> moving.getServers().size() == 3);
 
         cluster.stop(3);
 

@@ -107,7 +107,8 @@ class AwkwardDataIT {
             Subscription subscription = subscriber.subscribe("awkward.*");
             subscriber.flush(RunningCluster.PATIENCE);
 
-            written.forEach(content -> producer.send(JavaDoor.record(topic, content).withSubject("awkward.data")));
+            written.forEach(
+                    content -> producer.send(JavaDoor.record(topic, content).withSubject("awkward.data")));
 
             for (Content content : written) {
                 Message message = NatsClients.next(subscription);

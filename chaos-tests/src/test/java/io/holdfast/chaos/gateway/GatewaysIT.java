@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import com.google.common.net.HostAndPort;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
@@ -17,7 +18,6 @@ import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.UserUpdate;
 import io.nats.client.Connection;
 import io.nats.client.Subscription;
-import com.google.common.net.HostAndPort;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -452,7 +452,8 @@ class GatewaysIT {
         HostAndPort node = HostAndPort.fromString(cluster.natsAddress(Login.NODE));
         try (Socket plain = new Socket(node.getHost(), node.getPort())) {
             assertThat(firstLine(plain)).startsWith("INFO ").contains("\"tls_required\":true");
-            try (Socket tls = login.tls().getSocketFactory().createSocket(plain, node.getHost(), node.getPort(), true)) {
+            try (Socket tls =
+                    login.tls().getSocketFactory().createSocket(plain, node.getHost(), node.getPort(), true)) {
                 tls.getOutputStream().write(("CONNECT {" + fields + "}\r\n").getBytes(UTF_8));
                 return firstLine(tls);
             }
