@@ -153,7 +153,10 @@ class GatewaysIT {
     private static List<Permission> allBut(Need missing, String user, String name) {
         List<Permission> others = new ArrayList<>();
         for (ResourceType type : ResourceType.values()) {
-            for (Action action : Action.values()) {
+            List<Action> actions = type == ResourceType.SUBJECT
+                    ? List.of(Action.PUBLISH, Action.CONSUME, Action.CREATE)
+                    : List.of(Action.values());
+            for (Action action : actions) {
                 if (type != missing.type() || (action != missing.action() && missing.action() != Action.DESCRIBE)) {
                     others.add(new Need(action, type).of(user, name));
                 }
