@@ -8,13 +8,18 @@ public final class Backlog implements AutoCloseable {
     /** The node's budget is reserved in such steps, so that most messages do not touch it. */
     private static final long STEP_BYTES = 2 << 10;
 
-    /** A smaller backlog never counts as far behind. */
+    /** A backlog up to this size has caught up, and never counts as far behind. */
     private static final long SHARE_FROM_BYTES = 16 << 10;
 
     /** Publishers do not wait for a subscriber that has read nothing for this time. */
     static final long PROGRESS_NANOS = 1_000_000_000;
 
     static final int PAUSE_MS_MAX = 100;
+
+    /** After pauses of this total time, a subscriber causes no more until it has caught up. */
+    private static final long PAUSED_NANOS_MAX = 2_000_000_000;
+
+    private static final long NANOS_PER_MS = 1_000_000;
 
     private final BacklogBudget budget;
     private final Runnable discard;
@@ -26,6 +31,10 @@ public final class Backlog implements AutoCloseable {
     private boolean isClosed;
     /** It is one of the backlogs that divide the budget among them. */
     private boolean hasShare;
+    /** The time of its pauses since it last caught up. Pauses that overlap count once. */
+    private long pausedNanos;
+
+    private long pauseEndNanos;
 
     /** It has lost messages, and has not been empty since. */
     private volatile boolean isSlow;
@@ -78,6 +87,9 @@ public final class Backlog implements AutoCloseable {
 
     private void setReserved(long bytes) {
         reserved = bytes;
+        if (bytes <= SHARE_FROM_BYTES) {
+            pausedNanos = 0;
+        }
         if (hasShare != (bytes > SHARE_FROM_BYTES && !isSlow)) {
             hasShare = !hasShare;
             budget.addShares(hasShare ? 1 : -1);
@@ -121,14 +133,37 @@ public final class Backlog implements AutoCloseable {
         return pending;
     }
 
+    /** Whether it has lost messages, and has not been empty since. */
+    boolean isSlow() {
+        return isSlow;
+    }
+
     boolean isBehind() {
         return pauseMs > 0 || isSlow;
     }
 
-    /** How long publishers should wait for this subscriber. A subscriber that is stuck, or loses messages anyway, delays nobody. */
-    int pauseMs() {
+    /**
+     * How long a publisher should wait for this subscriber now. The time counts against the subscriber. One that is stuck, loses messages
+     * anyway, or has used up its time delays nobody.
+     */
+    int takePauseMs() {
         int pause = pauseMs;
-        return pause == 0 || isSlow || nanosWithoutProgress() > PROGRESS_NANOS ? 0 : pause;
+        return pause == 0 || isSlow || nanosWithoutProgress() > PROGRESS_NANOS || !countPause(pause) ? 0 : pause;
+    }
+
+    /** Returns false if no time is left. */
+    private synchronized boolean countPause(int millis) {
+        if (pausedNanos >= PAUSED_NANOS_MAX) {
+            return false;
+        }
+        long now = budget.now();
+        long running = pausedNanos == 0 ? 0 : Math.max(0, pauseEndNanos - now);
+        long nanos = millis * NANOS_PER_MS;
+        if (nanos > running) {
+            pausedNanos += nanos - running;
+            pauseEndNanos = now + nanos;
+        }
+        return true;
     }
 
     long nanosWithoutProgress() {

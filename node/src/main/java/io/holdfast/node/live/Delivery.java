@@ -52,7 +52,7 @@ final class Delivery {
         this.sender = sender;
     }
 
-    /** For a message that is published on this node. A group prefers its members here. */
+    /** For a message that is published on this node. A group prefers its members here, unless they all lose messages. */
     void toAll(FilterTargets[] filters) {
         for (FilterTargets filter : filters) {
             Audience audience = filter.audience();
@@ -64,7 +64,10 @@ final class Delivery {
             }
         }
         for (LiveGroup group : groupsOf(filters)) {
-            if (!toMember(group)) {
+            Peer relief = group.hasOnlySlowMembers() ? group.choosePeer(message.origin(), List.of()) : null;
+            if (relief != null && relief.keepsUp()) {
+                toGroupAt(relief, group);
+            } else if (!toMember(group)) {
                 toRemoteMember(group, List.of());
             }
         }
@@ -152,12 +155,12 @@ final class Delivery {
     private boolean offer(LiveSubscription subscription) {
         if (subscription.isClosed()
                 || !subscription.interest.accepts(message.origin())
-                || !subscription.receiver.receive(message, sender)) {
+                || !subscription.receive(message, sender)) {
             return false;
         }
         taken++;
         Backlog backlog = subscription.receiver.backlog();
-        int pause = backlog == null ? 0 : backlog.pauseMs();
+        int pause = backlog == null ? 0 : backlog.takePauseMs();
         if (pause > pauseMs) {
             pauseMs = pause;
             behind = subscription.filter();
@@ -168,12 +171,16 @@ final class Delivery {
     private void toRemoteMember(LiveGroup group, Collection<Integer> tried) {
         Peer peer = group.choosePeer(message.origin(), tried);
         if (peer != null) {
-            Copy copy = copyFor(peer);
-            if (copy.groups.isEmpty()) {
-                copy.groups = new ArrayList<>(1);
-            }
-            copy.groups.add(group.name);
+            toGroupAt(peer, group);
         }
+    }
+
+    private void toGroupAt(Peer peer, LiveGroup group) {
+        Copy copy = copyFor(peer);
+        if (copy.groups.isEmpty()) {
+            copy.groups = new ArrayList<>(1);
+        }
+        copy.groups.add(group.name);
     }
 
     void toPeer(Peer peer) {

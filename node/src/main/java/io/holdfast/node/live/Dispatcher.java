@@ -93,7 +93,7 @@ final class Dispatcher {
         for (FilterTargets filter : targets.match(replyTo)) {
             for (LiveSubscription subscription : filter.audience().subscriptions) {
                 if (!subscription.isClosed()) {
-                    subscription.receiver.noResponders(replyTo);
+                    subscription.noResponders(replyTo);
                 }
             }
         }

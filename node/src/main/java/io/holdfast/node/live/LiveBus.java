@@ -85,6 +85,15 @@ public final class LiveBus {
         subscriptions.decrementAndGet();
     }
 
+    /** A subscriber has lost a message. One with a backlog learns of it. */
+    void countDropped(@Nullable Backlog backlog) {
+        if (backlog == null) {
+            budget.dropped.inc();
+        } else {
+            backlog.countDropped(1);
+        }
+    }
+
     Peer addPeer(int node) {
         return peers.add(node, dispatcher);
     }

@@ -37,6 +37,17 @@ final class LiveGroup {
                 ObjectArrays.concat(peers, other.peers, PeerInterest.class));
     }
 
+    /** Whether this node has members, and all of them lose messages. */
+    boolean hasOnlySlowMembers() {
+        for (LiveSubscription member : members) {
+            Backlog backlog = member.receiver.backlog();
+            if (backlog == null || !backlog.isSlow()) {
+                return false;
+            }
+        }
+        return members.length > 0;
+    }
+
     /** An index of {@link #members}, which must not be empty. */
     int nextTurn() {
         return Math.floorMod(turn++, members.length);

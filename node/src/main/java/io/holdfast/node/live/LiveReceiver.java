@@ -4,8 +4,8 @@ import io.holdfast.subject.Subject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the messages of a subscription. Its methods run on the threads of publishers, several at a time, and must neither block nor throw.
- * They may use the bus. A call can still arrive shortly after the subscription was closed.
+ * Gets the messages of a subscription. Its methods run on the threads of publishers, several at a time, and must not block. If one throws,
+ * the subscriber loses the message. They may use the bus. A call can still arrive shortly after the subscription was closed.
  */
 public interface LiveReceiver {
     /**

@@ -4,7 +4,7 @@ package io.holdfast.node.live;
 public interface PausableSender {
     /**
      * Asks the sender to stop reading from its client. Called inside {@code publish}, at most once for each message. The times of
-     * consecutive messages do not add up: the longest one applies.
+     * consecutive messages do not add up: a sender that pauses already may ignore the call.
      *
      * @param millis from 1 to 100
      */

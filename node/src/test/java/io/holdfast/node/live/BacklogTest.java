@@ -87,7 +87,7 @@ class BacklogTest {
             assertThat(fast.offer(16 * KIB)).isTrue();
         }
 
-        assertThat(fast.pauseMs()).isZero();
+        assertThat(fast.takePauseMs()).isZero();
     }
 
     @Test
@@ -119,20 +119,46 @@ class BacklogTest {
     void shouldPausePublishersOnlyForASubscriberThatIsFarBehindAndReads() {
         Backlog backlog = open();
         backlog.offer(30 * MIB);
-        assertThat(backlog.pauseMs()).isZero();
+        assertThat(backlog.takePauseMs()).isZero();
 
         backlog.offer(10 * MIB);
-        assertThat(backlog.pauseMs()).isBetween(1, 10);
+        assertThat(backlog.takePauseMs()).isBetween(1, 10);
 
         nanos += TimeUnit.SECONDS.toNanos(2);
-        assertThat(backlog.pauseMs()).as("stuck").isZero();
+        assertThat(backlog.takePauseMs()).as("stuck").isZero();
 
         backlog.release(KIB);
-        assertThat(backlog.pauseMs()).isPositive();
+        assertThat(backlog.takePauseMs()).isPositive();
 
         fill(backlog);
         backlog.release(KIB);
-        assertThat(backlog.pauseMs()).as("loses messages").isZero();
+        assertThat(backlog.takePauseMs()).as("loses messages").isZero();
+    }
+
+    @Test
+    void shouldPausePublishersForABoundedTimeUntilTheSubscriberHasCaughtUp() {
+        Backlog backlog = open();
+        backlog.offer(60 * MIB);
+        assertThat(pausedMsInAMinute(backlog)).isBetween(2_000, 2_100);
+
+        backlog.release(50 * MIB);
+        backlog.offer(50 * MIB);
+        assertThat(pausedMsInAMinute(backlog)).as("has not caught up").isZero();
+
+        backlog.release(backlog.pendingBytes() - KIB);
+        backlog.offer(60 * MIB);
+        assertThat(pausedMsInAMinute(backlog)).isBetween(2_000, 2_100);
+    }
+
+    /** The subscriber reads slowly, while three publishers pause at the same time. */
+    private int pausedMsInAMinute(Backlog backlog) {
+        int paused = 0;
+        for (int round = 0; round < 600; round++) {
+            backlog.release(1);
+            paused += Math.max(backlog.takePauseMs(), Math.max(backlog.takePauseMs(), backlog.takePauseMs()));
+            nanos += TimeUnit.MILLISECONDS.toNanos(100);
+        }
+        return paused;
     }
 
     @Test
@@ -143,7 +169,7 @@ class BacklogTest {
             all.forEach(backlog -> backlog.offer(16 * KIB));
         }
 
-        assertThat(all).allMatch(backlog -> backlog.pauseMs() > 0);
+        assertThat(all).allMatch(backlog -> backlog.takePauseMs() > 0);
         assertThat(dropped.getCount()).isZero();
     }
 }

@@ -114,6 +114,25 @@ class LinkedBusesTest {
     }
 
     @Test
+    void shouldPreferOtherNodesToALocalMemberThatLosesMessages() {
+        Backlog full = here.openBacklog(() -> {});
+        full.offer(64 << 20);
+        assertThat(full.offer(1)).isFalse();
+        Inbox local = new Inbox(here, "a", "g");
+        local.backlog = full;
+        Inbox remote = new Inbox(near, "a", "g");
+        cluster.settle();
+
+        publish(10, "a");
+        assertThat(remote.messages).hasSize(10);
+
+        full.release(1 << 20);
+        cluster.cut(0, 1);
+        publish(5, "a");
+        assertThat(local.messages).hasSize(5);
+    }
+
+    @Test
     void shouldTryTheNextNodeWhenAMemberIsGone() {
         Inbox gone = new Inbox(near, "a", "g");
         Inbox staying = new Inbox(far, "a", "g");

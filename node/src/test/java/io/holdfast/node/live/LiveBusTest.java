@@ -11,6 +11,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,32 @@ class LiveBusTest {
         bus.publish(message("a", "x"), null);
 
         assertThat(inboxes).extracting(inbox -> inbox.messages.size()).containsExactly(0, 1, 0, 1, 0);
+    }
+
+    @Test
+    void shouldServeOtherSubscribersAndCountTheLossWhenAReceiverFails() {
+        MetricRegistry registry = new MetricRegistry();
+        LiveBus counted = new LiveBus(FakeCluster.LIMITS, registry);
+        LiveReceiver broken = new LiveReceiver() {
+            @Override
+            public boolean receive(LiveMessage message, Object sender) {
+                throw new IllegalStateException("broken on purpose");
+            }
+
+            @Override
+            public void noResponders(Subject replyTo) {
+                throw new IllegalStateException("broken on purpose");
+            }
+        };
+        counted.subscribe(SubjectFilter.parse("a"), null, false, broken);
+        Inbox other = new Inbox(counted, "a");
+
+        counted.publish(message("a", "x"), null);
+        counted.publish(request("nobody", "a"), null);
+
+        assertThat(other.texts()).containsExactly("x");
+        assertThat(other.unanswered).hasSize(1);
+        assertThat(registry.counter("holdfast.live.dropped.slow").getCount()).isEqualTo(2);
     }
 
     @Test
