@@ -2,16 +2,24 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
+import io.grpc.Channel;
+import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.ReplicaRole;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PollRequest;
+import io.holdfast.v1.PollResponse;
+import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadFormat;
 import io.holdfast.v1.ReadLastValuesRequest;
 import io.holdfast.v1.ReadLastValuesResponse;
@@ -26,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -130,6 +139,83 @@ class FilteredReadsIT extends HealthyCluster {
                     .extracting(StoredRecord::getOffset)
                     .containsExactly(2L);
             assertThat(reader.poll(PATIENCE)).extracting(FilteredReadsIT::text).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void shouldKeepResponsesWithinTheirSizeAlthoughTheyRepeatTheSubjects() {
+        create("lengthy", 1);
+        String stem = "s".repeat(500) + ".";
+        try (Producer producer = client.newProducer()) {
+            for (int i = 0; i < 1_000; i++) {
+                producer.send(record("lengthy", stem + i, "v".repeat(2_500)).withReplyTo(stem + i));
+            }
+        }
+        Channel leader = cluster.channel(cluster.leaderOf(client, "lengthy", 0));
+
+        PollResponse leased = QueueServiceGrpc.newBlockingStub(leader)
+                .withDeadlineAfter(PATIENCE)
+                .poll(PollRequest.newBuilder()
+                        .setTopic("lengthy")
+                        .setGroup("g")
+                        .setMember("m")
+                        .setCreateWith(QueueConfig.newBuilder()
+                                .setStart(Start.newBuilder().setEarliest(true)))
+                        .setRecordsMax(1_000)
+                        .setBytesMax(100_000)
+                        .setWait(com.google.protobuf.Duration.newBuilder().setSeconds(PATIENCE.toSeconds()))
+                        .build());
+        ReadLastValuesResponse page = LogServiceGrpc.newBlockingStub(leader)
+                .withDeadlineAfter(PATIENCE)
+                .withMaxInboundMessageSize(8 << 20)
+                .readLastValues(ReadLastValuesRequest.newBuilder()
+                        .setPartition(partition("lengthy"))
+                        .build());
+
+        assertSoftly(softly -> {
+            softly.assertThat(leased.getSerializedSize()).isBetween(4_000, 105_000);
+            softly.assertThat(page.getSerializedSize())
+                    .as("gRPC's default limit")
+                    .isBetween(1 << 20, 4 << 20);
+        });
+    }
+
+    @Test
+    @OnlyOnRatis
+    void shouldReadAHibernatedPartition() throws Exception {
+        try (EmbeddedCluster node = EmbeddedCluster.startWith(1, List.of("partitions.hibernate-after=1s"));
+                HoldfastClient own = node.connect()) {
+            own.topics().create("quiet", 1, 1);
+            try (Producer producer = own.newProducer()) {
+                for (int i = 0; i < 1_000; i++) {
+                    producer.send(record("quiet", "quiet." + i % 500, Integer.toString(i)));
+                }
+            }
+            BooleanSupplier hibernates = () -> node.replicas(own, 1, "quiet").values().stream()
+                    .anyMatch(replica -> replica.role() == ReplicaRole.HIBERNATED);
+            TestCluster.await("hibernation", PATIENCE, hibernates);
+            own.topics().update("quiet", config -> config.subjects("quiet.>"));
+            TestCluster.await(
+                    "the index",
+                    PATIENCE,
+                    () -> Files.exists(node.dataDirectory(1).resolve("subjects"))
+                            && node.metric(1, "holdfast_subjects_index_lag_records") == 0
+                            && hibernates.getAsBoolean());
+            LogServiceGrpc.LogServiceBlockingStub log =
+                    LogServiceGrpc.newBlockingStub(node.channel(1)).withDeadlineAfter(PATIENCE);
+
+            ReadResponse read = log.read(ReadRequest.newBuilder()
+                    .setPartition(partition("quiet"))
+                    .addSubjects("*.7")
+                    .build());
+            ReadLastValuesResponse last = log.readLastValues(ReadLastValuesRequest.newBuilder()
+                    .setPartition(partition("quiet"))
+                    .addSubjects("*.7")
+                    .build());
+
+            assertThat(read.getRecordsList()).map(StoredRecord::getOffset).containsExactly(7L, 507L);
+            assertThat(last.getRecordsList()).map(StoredRecord::getOffset).containsExactly(507L);
+            node.passed();
         }
     }
 

@@ -3,6 +3,12 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
 import io.holdfast.client.Credentials;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
@@ -18,6 +24,9 @@ import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.User;
 import io.holdfast.client.UserLimits;
 import io.holdfast.client.UserUpdate;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.ReadLastValuesRequest;
+import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +93,39 @@ class UserLimitsIT extends HealthyCluster {
             }
             assertThat(read).isGreaterThanOrEqualTo(RECORDS);
             assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began)).isGreaterThan(LEAST.toMillis());
+        }
+    }
+
+    @Test
+    void shouldSlowDownWhoReadsTooManyLastValues() throws IOException {
+        timeToSend(client);
+        limited("latest", Action.CONSUME, user -> user.consumeBytesPerSecond(BYTES_PER_SECOND))
+                .close();
+        Metadata login = new Metadata();
+        login.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Bearer " + client.security().createApiKey("latest", "", null).secret());
+        ChannelCredentials tls = TlsChannelCredentials.newBuilder()
+                .trustManager(cluster.certificates().resolve("ca.crt").toFile())
+                .build();
+        ManagedChannel channel = Grpc.newChannelBuilder(cluster.address(1), tls)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(login))
+                .build();
+        ReadLastValuesRequest request = ReadLastValuesRequest.newBuilder()
+                .setPartition(TopicPartition.newBuilder().setTopic("large"))
+                .build();
+        try {
+            long began = System.nanoTime();
+            for (int i = 0; i < RECORDS; i++) {
+                assertThat(LogServiceGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(TestCluster.PATIENCE)
+                                .readLastValues(request)
+                                .getRecordsCount())
+                        .isOne();
+            }
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LEAST);
+        } finally {
+            channel.shutdownNow();
         }
     }
 

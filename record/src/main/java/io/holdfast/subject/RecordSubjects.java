@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the headers that hold the subject of a record, and the subject for replies. The first header of a name counts. */
 public final class RecordSubjects {
+    private static final int TAG_AND_LENGTH_BYTES = 3;
+
     private RecordSubjects() {}
 
     /** The subject in the header. Without a valid one, the name of the topic; null if that is no subject either. */
@@ -45,6 +47,16 @@ public final class RecordSubjects {
     public static @Nullable Subject checkedSubject(List<RecordHeader> headers) {
         RecordHeader header = first(headers, HeaderNames.SUBJECT);
         return header == null ? null : parse(header);
+    }
+
+    /** The most bytes that the API adds to a record with these headers, because it shows both subjects in fields, too. */
+    public static int fieldBytes(List<RecordHeader> headers) {
+        return fieldBytes(first(headers, HeaderNames.SUBJECT)) + fieldBytes(first(headers, HeaderNames.REPLY_TO));
+    }
+
+    private static int fieldBytes(@Nullable RecordHeader header) {
+        byte[] value = header == null ? null : header.value();
+        return value == null || value.length > Subject.BYTES_MAX ? 0 : TAG_AND_LENGTH_BYTES + value.length;
     }
 
     /** The record as a topic stores it. These two subjects replace those that its headers have. */

@@ -7,6 +7,7 @@ import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.subject.RecordSubjects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,6 +167,7 @@ public final class RecordCache {
                 batch.baseOffset(), entry.baseOffset(), entry.nextOffset(), records, entry.appendMs(), cost[0]);
     }
 
+    /** The bytes of a record's content in a response. */
     static int size(LogRecord record) {
         byte[] key = record.key();
         byte[] value = record.value();
@@ -174,6 +176,6 @@ public final class RecordCache {
             byte[] content = header.value();
             size += header.name().length() + (content == null ? 0 : content.length);
         }
-        return size;
+        return size + RecordSubjects.fieldBytes(record.headers());
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.consensus.subject;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.ReadableLog;
+import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.subject.SubjectKeys;
@@ -243,6 +244,7 @@ public final class LastValues {
 
     private static long bytes(FoundRecord found) {
         return found.record().sizeInBytes()
+                + RecordSubjects.fieldBytes(found.record().headers())
                 + RECORD_BYTES
                 + (long) HEADER_BYTES * found.record().headers().size();
     }

@@ -11,7 +11,8 @@ import java.util.Base64;
 
 /** The page token of last values: the partition's group id and a {@link Position}, in Base64 for URLs. */
 final class LastValuesToken {
-    private static final int LENGTH_MAX = 2 * Subject.BYTES_MAX;
+    /** A key can be the beginning of a subject and the end of a filter. */
+    private static final int LENGTH_MAX = 3 * Subject.BYTES_MAX;
 
     private LastValuesToken() {}
 
