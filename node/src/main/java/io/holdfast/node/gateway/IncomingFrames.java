@@ -123,7 +123,8 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
         if (received.size() == 1) {
             return false;
         }
-        ByteBuf first = received.remove();
+        // Without its handled bytes, or it would grow for as long as every read ends inside a request.
+        ByteBuf first = received.remove().discardReadBytes();
         received.addFirst(ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), first, received.remove()));
         return true;
     }

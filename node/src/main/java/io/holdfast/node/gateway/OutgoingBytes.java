@@ -65,6 +65,11 @@ public final class OutgoingBytes {
         return answerBytes.get() > ANSWER_BYTES_MAX;
     }
 
+    /** Whether the connection closes, and takes no further frames. */
+    public synchronized boolean hasEnded() {
+        return hasEnded;
+    }
+
     public synchronized void answer(byte[] frame) {
         Chunk chunk = room(frame.length);
         if (chunk != null) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.node.gateway.nats.ClientOptions.HeaderSupport;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.subject.Subject;
+import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record MessageFrame(byte[] head, byte[] tail) {
     private static final byte[] EMPTY = {};
     private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(US_ASCII);
-    /** Each thread keeps its last frame, so a frame must not be large. */
+    /** Each thread keeps its last frame. It keeps a larger one only until the garbage collector takes it. */
     private static final int KEPT_BYTES_MAX = 64 << 10;
 
     private static final ThreadLocal<Last> LAST = ThreadLocal.withInitial(Last::new);
@@ -33,6 +34,17 @@ record MessageFrame(byte[] head, byte[] tail) {
         MessageFrame frame;
 
         HeaderSupport support = HeaderSupport.NONE;
+
+        @Nullable
+        Large large;
+    }
+
+    private record Large(WeakReference<LiveMessage> message, WeakReference<MessageFrame> frame, HeaderSupport support) {
+        @Nullable
+        MessageFrame frameOf(LiveMessage other, HeaderSupport otherSupport) {
+            MessageFrame known = message.refersTo(other) ? frame.get() : null;
+            return known != null && (support == otherSupport || isPlain(other, known)) ? known : null;
+        }
     }
 
     static MessageFrame of(LiveMessage message, HeaderSupport support) {
@@ -41,6 +53,10 @@ record MessageFrame(byte[] head, byte[] tail) {
         MessageFrame known = last.frame;
         if (before == message && known != null && (last.support == support || isPlain(message, known))) {
             return known;
+        }
+        MessageFrame large = last.large == null ? null : last.large.frameOf(message, support);
+        if (large != null) {
+            return large;
         }
         byte[] headers = NatsHeaders.write(message.record().headers(), support);
         boolean hasSameHead = before != null
@@ -55,6 +71,8 @@ record MessageFrame(byte[] head, byte[] tail) {
             last.message = message;
             last.frame = frame;
             last.support = support;
+        } else {
+            last.large = new Large(new WeakReference<>(message), new WeakReference<>(frame), support);
         }
         return frame;
     }

@@ -156,7 +156,7 @@ final class NatsSession {
 
         private boolean deliver(MessageFrame frame) {
             synchronized (output) {
-                if (delivered >= messagesMax) {
+                if (delivered >= messagesMax || output.hasEnded()) {
                     return false;
                 }
                 if (output.message(frame.head(), sidBytes, frame.tail()) && ++delivered == messagesMax) {

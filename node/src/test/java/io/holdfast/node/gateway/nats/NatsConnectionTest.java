@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.node.gateway.EmbeddedGateways;
+import io.holdfast.node.gateway.GatewayContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +25,7 @@ class NatsConnectionTest {
 
     private final List<Client> clients = new ArrayList<>();
     private EmbeddedGateways node;
+    private GatewayContext context;
     private NatsGateway gateway;
 
     private final class Client {
@@ -72,7 +77,8 @@ class NatsConnectionTest {
 
     private void start(boolean isSecured) {
         node = new EmbeddedGateways(isSecured);
-        gateway = new NatsGateway(node.withRouter("listen.nats-port=4222", "live.subscriber-pending=1MiB"));
+        context = node.withRouter("listen.nats-port=4222", "live.subscriber-pending=1MiB");
+        gateway = new NatsGateway(context);
     }
 
     @AfterEach
@@ -169,6 +175,39 @@ class NatsConnectionTest {
         assertThat(client.say("y|PUB a 50000|" + half)).isEqualTo("MSG a 1 2|xy|");
         assertThat(node.memory.used()).isGreaterThan(50_000);
         assertThat(client.say(half + "|PING|")).isEqualTo("MSG a 1 50000|" + half + half + "|PONG|");
+    }
+
+    @Test
+    void shouldKeepNoHandledBytesIfEveryReadEndsInsideACommand() {
+        Client client = new Client(MODERN);
+        UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(false);
+        client.channel.config().setAllocator(buffers);
+        byte[] read = ("UB a 10000\r\n" + "x".repeat(10_000) + "\r\nP").getBytes(ISO_8859_1);
+
+        client.channel.writeInbound(buffers.heapBuffer().writeByte('P'));
+        for (int i = 0; i < 200; i++) {
+            client.channel.writeInbound(buffers.heapBuffer().writeBytes(read));
+        }
+
+        assertThat(buffers.metric().usedHeapMemory()).isLessThan(100_000);
+        assertThat(client.say("ING|")).isEqualTo("PONG|");
+    }
+
+    @Test
+    void shouldGiveNoMessageOfAGroupToAConnectionThatCloses() {
+        Client closing = new Client(MODERN);
+        Client other = new Client(MODERN);
+        closing.say("SUB a q 1|");
+        other.say("SUB a q 2|");
+        closing.channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {} // the connection waits for the client to read
+        });
+        context.subjects().drain();
+
+        closing.say("SUB b 3|");
+
+        assertThat(other.say("PUB a 0||".repeat(10))).isEqualTo("MSG a 2 0||".repeat(10));
     }
 
     @Test
