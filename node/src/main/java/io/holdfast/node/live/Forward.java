@@ -29,15 +29,20 @@ record Forward(Kind kind, LiveMessage message, List<String> groups, List<Integer
 
     /** What it counts in the buffer of a link. */
     long bytes() {
-        Subject replyTo = message.replyTo();
-        long bytes = OVERHEAD_BYTES
-                + message.record().sizeInBytes()
-                + (long) HEADER_OVERHEAD_BYTES * message.record().headers().size()
-                + message.subject().toString().length()
-                + (replyTo == null ? 0 : replyTo.toString().length());
+        long bytes = messageBytes();
         for (int i = 0; i < groups.size(); i++) {
             bytes += 3L * groups.get(i).length() + 2;
         }
         return bytes;
+    }
+
+    /** Without the groups, which {@link GroupNames} limits. */
+    long messageBytes() {
+        Subject replyTo = message.replyTo();
+        return OVERHEAD_BYTES
+                + message.record().sizeInBytes()
+                + (long) HEADER_OVERHEAD_BYTES * message.record().headers().size()
+                + message.subject().toString().length()
+                + (replyTo == null ? 0 : replyTo.toString().length());
     }
 }

@@ -34,6 +34,11 @@ final class Link {
     private static final int BATCH_CHANGES = 500;
     private static final long ACKNOWLEDGE_BYTES = 64 << 10;
 
+    /** Of the changes that the other node has not confirmed. The whole set with which a link begins does not count. */
+    private static final long CHANGES_BYTES_MAX = 32 << 20;
+    /** About the heap that a batch takes in the wire, besides its content. */
+    private static final int BATCH_OVERHEAD_BYTES = 128;
+
     private final Wire wire;
     private final long messageBytesMax;
     private final Counter dropped;
@@ -42,6 +47,7 @@ final class Link {
     private final Runnable flush = this::flush;
 
     private final Queue<Forward> queue = new ConcurrentLinkedQueue<>();
+    private final Queue<SentChanges> unconfirmed = new ConcurrentLinkedQueue<>();
     private final AtomicLong bufferedBytes = new AtomicLong();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     /** A batch must be sent even if it has neither changes nor messages. */
@@ -63,9 +69,12 @@ final class Link {
     private final Queue<Sent> inFlight = new ArrayDeque<>();
     private long inFlightBytes;
     private long sentMessages;
+    private boolean hasSentAllInterests;
     private boolean hasEnded;
 
     private record Sent(long messagesUntil, int messages, long bytes) {}
+
+    private record SentChanges(long until, long bytes) {}
 
     private record Behind(SubjectFilter filter, int pauseMs) {}
 
@@ -84,7 +93,8 @@ final class Link {
     void send(Forward forward) {
         long bytes = forward.bytes();
         long before = bufferedBytes.getAndAdd(bytes);
-        if (bytes > messageBytesMax || (before > 0 && before + bytes > BUFFER_BYTES)) {
+        boolean isTooLarge = bytes > messageBytesMax && forward.messageBytes() > messageBytesMax;
+        if (isTooLarge || (before > 0 && before + bytes > BUFFER_BYTES)) {
             bufferedBytes.addAndGet(-bytes);
             dropped.inc();
             return;
@@ -115,6 +125,14 @@ final class Link {
             progressNanos = nanos.getAsLong();
             schedule();
         }
+    }
+
+    /** Whether the wire holds too much for a node that has confirmed the changes up to this number. With the peer's lock. */
+    boolean hasTooManyChanges(long confirmed) {
+        while (!unconfirmed.isEmpty() && unconfirmed.element().until <= confirmed) {
+            unconfirmed.remove();
+        }
+        return unconfirmed.stream().mapToLong(SentChanges::bytes).sum() > CHANGES_BYTES_MAX;
     }
 
     /** This node has applied the other node's changes up to this number. */
@@ -191,6 +209,7 @@ final class Link {
         LinkBatch.Builder batch =
                 LinkBatch.newBuilder().setConfirmedChanges(appliedChanges).setReceivedMessages(receivedMessages);
         if (changes != null) {
+            count(changes);
             batch.addAllChanges(sendAllButLast(changes.list())).setChangesUntil(changes.until());
         }
         if (!forwards.isEmpty()) {
@@ -204,6 +223,17 @@ final class Link {
             batch.setBehindFilter(subscriber.filter.toString()).setPauseMs(subscriber.pauseMs);
         }
         wire.send(batch.build());
+    }
+
+    private void count(Announcements.Changes changes) {
+        if (hasSentAllInterests) {
+            long bytes = BATCH_OVERHEAD_BYTES;
+            for (InterestChange change : changes.list()) {
+                bytes += change.getSerializedSize();
+            }
+            unconfirmed.add(new SentChanges(changes.until(), bytes));
+        }
+        hasSentAllInterests = true;
     }
 
     /** Sends many changes in batches of their own, and returns the rest. */

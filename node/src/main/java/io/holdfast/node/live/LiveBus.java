@@ -27,6 +27,7 @@ public final class LiveBus {
     private final Announcements announcements;
     private final Dispatcher dispatcher;
     private final AtomicInteger subscriptions = new AtomicInteger();
+    private final GroupNames groups = new GroupNames();
 
     /** A bus of one node, until {@link LiveLinks} links it to others. */
     public LiveBus(LiveLimits limits, MetricRegistry registry) {
@@ -50,7 +51,7 @@ public final class LiveBus {
      *
      * @param group of all subscriptions in the cluster that have this group and match a message, one gets it
      * @param wantsLogs whether it also gets the records that are written to topics
-     * @throws Refusal INVALID_REQUEST for an invalid group, and QUOTA_EXCEEDED if the node has too many subscriptions
+     * @throws Refusal INVALID_REQUEST for an invalid group, and QUOTA_EXCEEDED if the node has too many subscriptions or live groups
      */
     public LiveSubscription subscribe(
             SubjectFilter filter, @Nullable String group, boolean wantsLogs, LiveReceiver receiver) {
@@ -63,6 +64,9 @@ public final class LiveBus {
                     ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
                     "end other subscriptions, use another node, or raise live.subscriptions: this node has "
                             + limits.subscriptionsMax());
+        }
+        if (group != null) {
+            join(group);
         }
         Interest interest = new Interest(filter, group, wantsLogs, wantsLogs && filter.isExact());
         LiveSubscription subscription = new LiveSubscription(this, interest, announcements.add(interest), receiver);
@@ -79,9 +83,22 @@ public final class LiveBus {
         }
     }
 
+    private void join(String group) {
+        try {
+            groups.addMember(group);
+        } catch (Refusal e) {
+            subscriptions.decrementAndGet();
+            throw e;
+        }
+    }
+
     void remove(LiveSubscription subscription) {
         dispatcher.remove(subscription);
         announcements.remove(subscription.announced);
+        String group = subscription.interest.group();
+        if (group != null) {
+            groups.removeMember(group);
+        }
         subscriptions.decrementAndGet();
     }
 

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Another node: its link, and its interests. It applies what arrives, one batch at a time. Any thread. Publishers and subscribers never
@@ -21,6 +23,8 @@ final class Peer {
     static final int SILENT_TICKS_MAX = 5;
 
     static final int FORGET_TICKS = 60;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
 
     /** Live groups prefer other nodes from here on. */
     private static final int SUSPECT_TICKS = 3;
@@ -164,7 +168,10 @@ final class Peer {
     synchronized void tick() {
         silentTicks = Math.min(silentTicks + 1, FORGET_TICKS);
         Link current = link;
-        if (current != null && silentTicks < SILENT_TICKS_MAX) {
+        if (current != null && current.hasTooManyChanges(confirmedChanges)) {
+            LOG.warn("the link for live messages to node {} restarts: that node is far behind with subscriptions", node);
+            unlinked(current);
+        } else if (current != null && silentTicks < SILENT_TICKS_MAX) {
             current.heartbeat();
             current.pauses.expire();
         } else if (current != null) {

@@ -4,7 +4,9 @@ import static io.holdfast.node.live.Inbox.fromLog;
 import static io.holdfast.node.live.Inbox.message;
 import static io.holdfast.node.live.Inbox.request;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Strings;
 import io.holdfast.internal.v1.InterestChange;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.record.LogRecord;
@@ -14,6 +16,7 @@ import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -221,6 +224,52 @@ class LinkedBusesTest {
         cluster.settle();
         assertThat(inbox.messages).hasSize(31);
         assertThat(cluster.count(0, "dropped.between.nodes")).isEqualTo(9);
+    }
+
+    @Test
+    void shouldRefuseMoreLiveGroupsThanAMessageCanName() {
+        IntFunction<String> name = i -> Strings.padStart("" + i, LiveBus.GROUP_BYTES_MAX, 'g');
+        Inbox plain = new Inbox(near, "a");
+        List<Inbox> members = IntStream.range(0, 1_024)
+                .mapToObj(i -> new Inbox(near, "a", name.apply(i)))
+                .toList();
+
+        assertThatThrownBy(() -> new Inbox(near, "a", "more")).hasMessageContaining("live groups");
+        new Inbox(near, "b", name.apply(1));
+        cluster.settle();
+        here.publish(message("a", (4 << 20) - 1_000), null);
+        cluster.settle();
+
+        assertThat(plain.messages).hasSize(1);
+        assertThat(members).allMatch(member -> member.messages.size() == 1);
+        members.get(1).subscription.close();
+        assertThatThrownBy(() -> new Inbox(near, "a", "more")).hasMessageContaining("live groups");
+        members.get(0).subscription.close();
+        new Inbox(near, "a", "more");
+    }
+
+    @Test
+    void shouldRefuseTooManyLiveGroupsWithShortNames() {
+        IntStream.range(0, 10_000).forEach(i -> new Inbox(near, "a", "g" + i));
+
+        assertThatThrownBy(() -> new Inbox(near, "a", "more")).hasMessageContaining("live groups");
+    }
+
+    @Test
+    void shouldRestartALinkWhoseNodeFallsFarBehindWithChanges() {
+        String prefix = "x".repeat(500) + ".";
+        cluster.end(0, 1).isHeld = true;
+
+        for (int round = 0; round < 70; round++) {
+            for (int i = 0; i < 1_000; i++) {
+                new Inbox(here, prefix + i).subscription.close();
+            }
+            cluster.settle();
+        }
+        cluster.pass(1);
+
+        assertThat(cluster.isLinked(0, 1)).isFalse();
+        assertThat(cluster.isLinked(0, 2)).isTrue();
     }
 
     @Test
