@@ -435,6 +435,26 @@ class GatewaysIT {
     }
 
     @Test
+    void shouldKnowANatsClientByItsApiKey() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        Login login = newUser(scene);
+        String key = client.security().createApiKey(login.user(), "for a test", null).secret();
+        try (NatsClients nats = new NatsClients()) {
+            Connection user = nats.connect(
+                    cluster.natsAddress(Login.NODE),
+                    options -> options.sslContext(login.tls()).token(key.toCharArray()));
+            Subscription inbox = user.subscribe(user.createInbox());
+
+            user.publish(inbox.getSubject(), "permitted".getBytes(UTF_8));
+            user.publish(scene.name + ".a", "refused".getBytes(UTF_8));
+
+            assertThat(NatsClients.next(inbox).getData()).asString(UTF_8).isEqualTo("permitted");
+            assertThat(nats.nextError()).isEqualTo("Permissions Violation for Publish to \"" + scene.name + ".a\"");
+            assertThat(audit.take(login.user())).hasSize(1).allMatch(line -> line.contains(" refused "));
+        }
+    }
+
+    @Test
     void shouldRefuseNatsClientsWithoutCredentialsOrAboveTheLimitOfConnections() throws Exception {
         Login login = newUser(scene(Protocol.GRPC));
         client.security().updateUser(login.user(), user -> user.connections(1));
