@@ -187,7 +187,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.4.0</version></dependency>
       <!-- A peer in tests. -->
       <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.26.2</version></dependency>
-      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.24.0</version></dependency>
+      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -81,6 +81,8 @@
                 fork="true" failonerror="true">
               <arg value="--target_class=io.holdfast.node.gateway.nats.NatsParserFuzzer"/>
               <arg value="--instrumentation_includes=io.holdfast.**"/>
+              <!-- The hooks for Unsafe fail inside Netty. -->
+              <arg value="--custom_hook_includes=io.holdfast.**"/>
               <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
             </java>
           </target></configuration>

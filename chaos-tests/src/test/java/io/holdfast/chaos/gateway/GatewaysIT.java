@@ -438,7 +438,8 @@ class GatewaysIT {
     void shouldKnowANatsClientByItsApiKey() throws Exception {
         Scene scene = scene(Protocol.GRPC);
         Login login = newUser(scene);
-        String key = client.security().createApiKey(login.user(), "for a test", null).secret();
+        String key =
+                client.security().createApiKey(login.user(), "for a test", null).secret();
         try (NatsClients nats = new NatsClients()) {
             Connection user = nats.connect(
                     cluster.natsAddress(Login.NODE),

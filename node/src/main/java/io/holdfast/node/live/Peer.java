@@ -169,7 +169,8 @@ final class Peer {
         silentTicks = Math.min(silentTicks + 1, FORGET_TICKS);
         Link current = link;
         if (current != null && current.hasTooManyChanges(confirmedChanges)) {
-            LOG.warn("the link for live messages to node {} restarts: that node is far behind with subscriptions", node);
+            LOG.warn(
+                    "the link for live messages to node {} restarts: that node is far behind with subscriptions", node);
             unlinked(current);
         } else if (current != null && silentTicks < SILENT_TICKS_MAX) {
             current.heartbeat();
