@@ -14,6 +14,8 @@ import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.TopicConfig;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener.Events;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamStatusException;
 import io.nats.client.Message;
 import io.nats.client.Options;
@@ -161,9 +163,19 @@ class NatsIT {
                 .cause()
                 .isInstanceOf(JetStreamStatusException.class)
                 .hasMessageContaining("503");
-        assertThatThrownBy(() -> asking.requestWithTimeout("$JS.API.INFO", null, PATIENCE)
-                        .get())
-                .hasMessageContaining("503");
+    }
+
+    @Test
+    void shouldSayThatJetStreamIsNotEnabled() throws Exception {
+        Connection asking = nats.connect(cluster.natsAddress(1), Options.Builder::noEcho);
+        Connection watching = connect(1);
+        watching.subscribe("*.API.>");
+        watching.flush(PATIENCE);
+        JetStreamManagement streams = asking.jetStreamManagement(
+                JetStreamOptions.builder().requestTimeout(PATIENCE).build());
+
+        assertThatThrownBy(streams::getAccountStatistics).hasMessage("jetstream not enabled [10076]");
+        assertThatThrownBy(streams::getStreamNames).hasMessage("jetstream not enabled [10076]");
     }
 
     @Test

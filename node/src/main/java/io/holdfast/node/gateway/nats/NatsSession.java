@@ -48,7 +48,11 @@ final class NatsSession {
         if (replyTo != null && options.wantsNoResponders()) {
             requests.add(replyTo);
         }
-        router.publish(message);
+        if (replyTo != null && JetStreamAbsence.isAskedBy(message.subject())) {
+            router.publish(JetStreamAbsence.answer(replyTo));
+        } else {
+            router.publish(message);
+        }
         CompletableFuture<Void> pause = router.pause();
         if (pause != null) {
             connection.pauseUntil(pause);
@@ -144,7 +148,8 @@ final class NatsSession {
 
         @Override
         public boolean receive(LiveMessage message, @Nullable Object sender) {
-            return (options.wantsEcho() || sender != router) && deliver(MessageFrame.of(message, options.headers()));
+            boolean isWanted = options.wantsEcho() || sender != router || JetStreamAbsence.isAnswer(message);
+            return isWanted && deliver(MessageFrame.of(message, options.headers()));
         }
 
         @Override
