@@ -1,0 +1,72 @@
+package io.holdfast.chaos;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * NATS's clients for Node.js and Go. The programs in {@code nats-clients} check headers, queue groups, drain, requests, the absence of
+ * JetStream, and the move to another node. Each runs on nats-server first, which shows that it expects the right things.
+ */
+class NatsScriptsIT {
+    private static final Path PROGRAMS = Path.of("nats-clients").toAbsolutePath();
+    private static final Path GO_PATH = Path.of("/usr/share/gocode");
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void shouldServeNodeJs() throws Exception {
+        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/nats-clients");
+
+        runOnBoth(List.of("node", PROGRAMS.resolve("transport-node.mjs").toString()));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldServeGo() throws Exception {
+        String need = "apt-get install golang-go golang-github-nats-io-go-nats-dev";
+        assumeTrue(Files.exists(GO_PATH.resolve("src/github.com/nats-io/nats.go")), "needs " + need);
+        String program = folder.resolve("client").toString();
+        ProcessBuilder build = new ProcessBuilder(
+                "go", "build", "-o", program, PROGRAMS.resolve("go/main.go").toString());
+        build.environment().put("GO111MODULE", "off");
+        build.environment().put("GOPATH", GO_PATH.toString());
+        try (StartedProgram compiler = StartedProgram.start(build, folder, need)) {
+            compiler.awaitSuccess();
+        }
+
+        runOnBoth(List.of(program));
+    }
+
+    private void runOnBoth(List<String> program) throws Exception {
+        // In a cluster, nats-server does not answer requests for JetStream at all.
+        try (NatsServer single = NatsServer.start(folder);
+                NatsServer staying = NatsServer.startCluster(folder);
+                NatsServer stopping = staying.startPeer(folder)) {
+            run(program, stopping.address(), single.address(), stopping::close);
+        }
+        try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.NATS))) {
+            run(program, cluster.natsAddress(3), cluster.natsAddress(1), () -> cluster.stop(3));
+            cluster.passed();
+        }
+    }
+
+    private void run(List<String> program, String address, String forJetStream, Runnable stopServer)
+            throws IOException {
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of(address, forJetStream));
+        try (StartedProgram client = StartedProgram.start(new ProcessBuilder(command), folder, program.get(0))) {
+            client.await("(?m)^stop the server$");
+            stopServer.run();
+            client.await("(?m)^passed$");
+        }
+    }
+}

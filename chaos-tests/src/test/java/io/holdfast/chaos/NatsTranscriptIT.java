@@ -1,0 +1,125 @@
+package io.holdfast.chaos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import com.google.common.io.Resources;
+import io.holdfast.testing.EmbeddedNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sends the scripts of {@code nats-scripts.txt}, which explains their format, to nats-server and to a node, and compares the answers. */
+class NatsTranscriptIT {
+    private static final String ONLY_ORIGINAL = "- ";
+    private static final String ONLY_HOLDFAST = "+ ";
+    private static final String BOTH = "& ";
+    private static final Pattern STEP = Pattern.compile("[a-z]> .*");
+    private static final Pattern ERROR = Pattern.compile("[a-z]< (closed|-ERR .*)|MISSING.*");
+    private static final Pattern REPEATED = Pattern.compile("<([0-9]+) times (.+?)>");
+
+    private static NatsServer original;
+    private static EmbeddedNode node;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        original = NatsServer.start(folder);
+        node = EmbeddedNode.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (original != null) {
+            original.close();
+        }
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldAnswerAsNatsServerDoes() throws IOException {
+        String file = Resources.toString(Resources.getResource("nats-scripts.txt"), UTF_8);
+        return Arrays.stream(file.split("(?m)^= ")).skip(1).map(text -> {
+            List<String> lines = text.lines()
+                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                    .toList();
+            return dynamicTest(lines.get(0), () -> compare(lines.get(0), lines.subList(1, lines.size())));
+        });
+    }
+
+    private static void compare(String name, List<String> script) throws IOException {
+        List<String> expected = transcript(script, original.address(), ONLY_ORIGINAL);
+        List<String> actual = transcript(script, node.gatewayAddress("nats"), ONLY_HOLDFAST);
+
+        assertThat(String.join("\n", actual)).as(name).isEqualTo(String.join("\n", expected));
+        // A wrong size in a script would close the connection on both servers, and its later steps would compare
+        // nothing.
+        assertThat(actual).as(name).noneMatch(ERROR.asMatchPredicate());
+    }
+
+    /** The steps and their answers, without the answers that the script spells out for this server. */
+    private static List<String> transcript(List<String> script, String address, String onlyHere) throws IOException {
+        List<String> transcript = new ArrayList<>();
+        Map<String, NatsWire> connections = new TreeMap<>();
+        try {
+            int stepStart = 0;
+            for (String line : script) {
+                if (line.startsWith(onlyHere) || line.startsWith(BOTH)) {
+                    String answer = line.substring(onlyHere.length());
+                    if (!transcript.subList(stepStart, transcript.size()).remove(answer)) {
+                        transcript.add("MISSING: " + line);
+                    }
+                } else if (STEP.matcher(line).matches()) {
+                    stepStart = transcript.size();
+                    transcript.add(line);
+                    transcript.addAll(send(line, connections, address));
+                }
+            }
+            return transcript;
+        } finally {
+            for (NatsWire connection : connections.values()) {
+                connection.close();
+            }
+        }
+    }
+
+    /** When the sender has its PONG, the server has queued the messages for the other connections, so they precede their next PONG. */
+    private static List<String> send(String step, Map<String, NatsWire> connections, String address)
+            throws IOException {
+        String[] parts = step.split("> ", 2);
+        String sender = parts[0];
+        if (!connections.containsKey(sender)) {
+            connections.put(sender, new NatsWire(address));
+        }
+        List<String> answers = new ArrayList<>();
+        connections.get(sender).exchange(expand(parts[1])).forEach(frame -> answers.add(sender + "< " + frame));
+        for (Map.Entry<String, NatsWire> connection : connections.entrySet()) {
+            connection.getValue().exchange("").forEach(frame -> answers.add(connection.getKey() + "< " + frame));
+        }
+        return answers;
+    }
+
+    private static String expand(String text) {
+        String plain = text.replace("<quiet>", "CONNECT {\"verbose\":false,\"pedantic\":false,\"protocol\":1}")
+                .replace(
+                        "<modern>",
+                        "CONNECT {\"verbose\":false,\"pedantic\":false,\"protocol\":1,\"headers\":true,\"no_responders\":true}")
+                .replace("|", "\r\n")
+                .translateEscapes();
+        return REPEATED.matcher(plain).replaceAll(match -> match.group(2).repeat(Integer.parseInt(match.group(1))))
+                + "\r\n";
+    }
+}
