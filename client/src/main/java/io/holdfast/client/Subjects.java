@@ -113,7 +113,7 @@ public final class Subjects {
      * @param message has no {@link Message#replyTo}: the node chooses one
      * @param timeout from 1 ms to 10 minutes
      * @throws HoldfastException with {@link ErrorReason#NO_RESPONDERS} at once if the subject has no home and no subscriber, and with {@link
-     *     ErrorReason#DEADLINE_EXPIRED} if no reply arrives in time
+     *     ErrorReason#DEADLINE_EXPIRED} if no reply arrives in time. Its outcome is {@link WriteOutcome#APPLIED} if the request was published
      */
     public ReceivedMessage request(Message message, Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(REPLY_TIMEOUT_MAX) > 0) {

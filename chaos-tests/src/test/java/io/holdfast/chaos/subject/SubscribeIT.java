@@ -1,5 +1,12 @@
 package io.holdfast.chaos.subject;
 
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import io.holdfast.client.WriteOutcome;
+import io.holdfast.client.Message;
+import io.holdfast.client.HoldfastException;
+import java.time.Duration;
+import java.util.Iterator;
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** SubjectService on three nodes, by gRPC and HTTP. Topics with one replica make subscribers read from other nodes. */
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SubscribeIT {
     private static final Start EARLIEST = Start.newBuilder().setEarliest(true).build();
@@ -238,13 +246,71 @@ class SubscribeIT {
     }
 
     @Test
+    void shouldSayThatARequestWithoutAReplyWasPublished() throws Exception {
+        try (GrpcSubscriber silent = subscribe(1, to("silent"))) {
+            // On a slow machine, the wait can end before the request is published.
+            RunningCluster.await("a published request", RunningCluster.PATIENCE, () -> {
+                HoldfastException late = catchThrowableOfType(
+                        HoldfastException.class,
+                        () -> client.subjects().request(Message.of("silent", "?"), Duration.ofMillis(300)));
+                assertThat(late.reason().name()).isEqualTo("DEADLINE_EXPIRED");
+                return late.outcome() == WriteOutcome.APPLIED;
+            });
+            assertThat(silent.take(1)).containsExactly("silent=?");
+
+            long deadline = System.nanoTime() + RunningCluster.PATIENCE.toNanos();
+            HttpResponse<String> late;
+            do {
+                late = post("/v1/messages:request?subject=silent&wait=0.3s", "?");
+            } while (!late.body().contains("\"APPLIED\"") && System.nanoTime() - deadline < 0);
+            assertThat(late.body()).contains("\"APPLIED\"");
+            assertThat(late.statusCode()).isEqualTo(504);
+        }
+    }
+
+    @Test
+    void shouldSendEventsAboutDeletedAndDroppedMessages() throws Exception {
+        createHome("gaps", 1, 1, "gaps.kept");
+        List<String> first = lines(get(1, "/v1/messages?subjects=gaps.*"), "\"topics\"");
+        publish(1, "gaps.kept=0", "gaps.kept={\r\n\n\"a\":\r1}");
+        client.topics().trim(client.topics().partitions("gaps").get(0).partition(), 1);
+        HttpRequest resumed = get(1, "/v1/messages?subjects=gaps.*")
+                .header("Last-Event-ID", first.get(1).substring("id: ".length()))
+                .build();
+
+        try (Stream<String> body = HTTP.send(resumed, BodyHandlers.ofLines()).body()) {
+            Iterator<String> lines = body.iterator();
+            assertThat(data(lines, "event: deleted"))
+                    .isEqualTo("{\"topic\":\"gaps\",\"partition\":0,\"from\":\"0\",\"to\":\"1\"}");
+            assertThat(data(lines, "")).contains("gaps.kept", "\"offset\":\"1\"");
+
+            numbered("", List.of("gaps.live"), 40, 900_000).forEach(large -> publish(1, large));
+            assertThat(data(lines, "event: dropped")).matches("\\{\"count\":\"[1-9][0-9]?\"}");
+        }
+    }
+
+    /** The next data after a line, without those of events that only give a position. */
+    private static String data(Iterator<String> lines, String after) {
+        long deadline = System.nanoTime() + RunningCluster.PATIENCE.toNanos();
+        boolean isAfter = false;
+        while (true) {
+            assertThat(System.nanoTime() - deadline).as("data after '%s'", after).isNegative();
+            String line = lines.next();
+            if (isAfter && line.startsWith("data: ") && !line.equals("data: {}")) {
+                return line.substring("data: ".length());
+            }
+            isAfter |= line.equals(after);
+        }
+    }
+
+    @Test
     void shouldPublishAndSubscribeOverHttp() throws Exception {
         createHome("web", 1, 1, "web.>");
         assertThat(post("/v1/messages?subject=web.a", "1").body()).contains("\"offset\":\"0\"");
         assertThat(post("/v1/topics/web/records?subject=web.b&replyTo=x", "2").statusCode())
                 .isEqualTo(200);
         assertThat(post("/v1/messages?subject=web..a", "3").statusCode()).isEqualTo(400);
-        assertThat(post("/v1/messages:request?subject=nobody", "4").body()).contains("NO_RESPONDERS");
+        assertThat(post("/v1/messages:request?subject=nobody", "4").body()).contains("NO_RESPONDERS", "\"status\":404");
         assertThat(HTTP.send(get(1, "/v1/messages?subjects=web..a").build(), BodyHandlers.discarding())
                         .statusCode())
                 .isEqualTo(400);
@@ -402,14 +468,14 @@ class SubscribeIT {
                 BodyHandlers.ofString());
     }
 
-    /** The lines of a stream before the data of the first message with this subject. */
-    private static List<String> lines(HttpRequest.Builder request, String subject) throws Exception {
+    /** The lines of a stream before the first one with this text. */
+    private static List<String> lines(HttpRequest.Builder request, String text) throws Exception {
         HttpResponse<Stream<String>> response = HTTP.send(request.build(), BodyHandlers.ofLines());
         try (Stream<String> lines = response.body()) {
             assertThat(response.statusCode()).isEqualTo(200);
             List<String> before = new ArrayList<>();
-            assertThat(lines.peek(before::add).anyMatch(line -> line.contains("\"subject\":\"" + subject + "\"")))
-                    .as("%s in %s", subject, before)
+            assertThat(lines.peek(before::add).anyMatch(line -> line.contains(text)))
+                    .as("%s in %s", text, before)
                     .isTrue();
             return before.subList(0, before.size() - 1);
         }

@@ -38,6 +38,11 @@ final class ReplyCall implements LiveReceiver {
     private final Subject subject;
     private final CompletableFuture<LiveMessage> reply = new CompletableFuture<>();
 
+    /** Whether the request is published. Guarded by this object. */
+    private WriteOutcome outcome = WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
+
+    private boolean hasGivenUp;
+
     private ReplyCall(Subject subject) {
         this.subject = subject;
     }
@@ -56,10 +61,10 @@ final class ReplyCall implements LiveReceiver {
         RouterSession session = router.open(() -> context, RouterSession.Listener.NONE);
         ScheduledFuture<?> timeout = node.timer()
                 .schedule(
-                        () -> node.executor().execute(() -> call.fail(call.noReply(waitMs))),
+                        () -> node.executor().execute(() -> call.expire(waitMs)),
                         waitMs,
                         TimeUnit.MILLISECONDS);
-        context.cancelled().thenRun(() -> call.fail(call.noReply(waitMs)));
+        context.whenCancelledBefore(call.reply, () -> call.expire(waitMs));
         try {
             call.publish(session, record);
         } catch (Refusal refusal) {
@@ -80,10 +85,10 @@ final class ReplyCall implements LiveReceiver {
 
     private void publish(RouterSession session, Record record) {
         Subject inbox = Subject.parse(Subject.INBOX + "." + UUID.randomUUID());
-        session.subscribe(SubjectFilter.of(inbox), null, false, this, revoked -> fail(revoked.withUnknownOutcome()));
+        session.subscribe(SubjectFilter.of(inbox), null, false, this, this::revoke);
         Record asked = record.toBuilder().setReplyTo(inbox.toString()).build();
         session.synced()
-                .thenCompose(ok -> reply.isDone()
+                .thenCompose(ok -> !beginPublishing()
                         ? CompletableFuture.completedFuture(MessageResult.getDefaultInstance())
                         : session.publishAwaited(asked))
                 .whenComplete((result, failure) -> {
@@ -91,6 +96,8 @@ final class ReplyCall implements LiveReceiver {
                         fail(Errors.refusal(failure));
                     } else if (result.hasError()) {
                         fail(Errors.refusal(result.getError()));
+                    } else {
+                        published();
                     }
                 });
     }
@@ -107,14 +114,31 @@ final class ReplyCall implements LiveReceiver {
                 "start a subscriber, or correct the subject: nobody has subscribed to '" + subject + "'"));
     }
 
-    private Refusal noReply(long waitMs) {
-        return new Refusal(
-                ErrorReason.ERROR_REASON_DEADLINE_EXPIRED,
-                WriteOutcome.WRITE_OUTCOME_UNKNOWN,
-                "wait longer, or look at the subscribers of '" + subject + "': none has replied within " + waitMs
-                        + " ms",
-                null,
-                Map.of());
+    private void expire(long waitMs) {
+        WriteOutcome known = giveUp();
+        String message = known == WriteOutcome.WRITE_OUTCOME_APPLIED
+                ? "wait longer, or look at the subscribers of '" + subject + "': the request was published, and none has replied"
+                : "wait longer: the request to '" + subject + "' " + (known == WriteOutcome.WRITE_OUTCOME_UNKNOWN ? "was not confirmed" : "was not published");
+        fail(new Refusal(ErrorReason.ERROR_REASON_DEADLINE_EXPIRED, known, message + " within " + waitMs + " ms", null, Map.of()));
+    }
+
+    private void revoke(Refusal why) {
+        fail(new Refusal(why.reason(), giveUp(), why.message(), why.retryAfter(), why.facts()));
+    }
+
+    /** Returns false if the caller has learned that nothing is published. */
+    private synchronized boolean beginPublishing() {
+        outcome = WriteOutcome.WRITE_OUTCOME_UNKNOWN;
+        return !hasGivenUp;
+    }
+
+    private synchronized void published() {
+        outcome = WriteOutcome.WRITE_OUTCOME_APPLIED;
+    }
+
+    private synchronized WriteOutcome giveUp() {
+        hasGivenUp = true;
+        return outcome;
     }
 
     private void fail(Refusal refusal) {

@@ -91,6 +91,18 @@ public record RequestContext(
         return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, audited, true);
     }
 
+    /**
+     * Runs an action if the caller stops waiting before some work has ended. Afterwards nothing refers to the action: {@link #cancelled} can
+     * belong to a connection that outlives many requests.
+     */
+    public void whenCancelledBefore(CompletableFuture<?> work, Runnable action) {
+        CompletableFuture.anyOf(cancelled, work).thenRun(() -> {
+            if (!work.isDone()) {
+                action.run();
+            }
+        });
+    }
+
     public boolean isCancelled() {
         return cancelled.isDone();
     }
