@@ -1,5 +1,8 @@
 package io.holdfast.chaos;
 
+import io.holdfast.client.Position;
+import io.holdfast.client.SubscriptionSettings;
+import io.holdfast.client.Subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,6 +92,11 @@ class HiddenDamageIT {
                 .isInstanceOfSatisfying(
                         HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.DATA_DAMAGED));
         assertThatThrownBy(() -> readOne("all", 1, 4)).hasMessageContaining("no replica can read");
+        try (Subscription subscription = client.subjects()
+                .subscribe(SubscriptionSettings.builder("all").from(Position.earliest()).build())) {
+            assertThatThrownBy(() -> IntStream.range(0, RECORDS).forEach(i -> subscription.poll(RunningCluster.PATIENCE)))
+                    .hasMessageContaining("no replica can read");
+        }
     }
 
     @Test

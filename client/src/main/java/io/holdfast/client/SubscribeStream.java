@@ -189,7 +189,8 @@ final class SubscribeStream {
     }
 
     private synchronized void broken(HoldfastException cause) {
-        if (!cause.isRetryable()) {
+        // A node reports damage only when no replica can read the records.
+        if (!cause.isRetryable() || cause.reason() == ErrorReason.DATA_DAMAGED) {
             fail(cause);
             return;
         }

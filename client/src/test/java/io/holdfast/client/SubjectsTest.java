@@ -218,6 +218,21 @@ class SubjectsTest {
     }
 
     @Test
+    void shouldEndASubscriptionAtRecordsThatNoReplicaCanRead() throws Exception {
+        Subscription subscription = subjects.subscribe(SubscriptionSettings.of("a.>"), new SubscriptionListener() {
+            @Override
+            public void disconnected(HoldfastException cause) {
+                throw new AssertionError("another node would meet the same damage");
+            }
+        });
+        next(node.subjects.subscribed).to().onError(refusal(ErrorReason.DATA_DAMAGED, WriteOutcome.NOT_APPLIED));
+
+        assertThatThrownBy(() -> subscription.poll(PATIENCE))
+                .isInstanceOfSatisfying(
+                        HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.DATA_DAMAGED));
+    }
+
+    @Test
     void shouldNotRepeatARequestAfterItsTimeout() {
         AtomicInteger calls = new AtomicInteger();
         node.subjects.request = to -> {

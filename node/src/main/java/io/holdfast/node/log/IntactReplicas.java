@@ -79,6 +79,11 @@ public final class IntactReplicas {
                         failure -> ask(rest, context, request, damage, isEverywhere && isDamage(failure)));
     }
 
+    /** Whether a read has failed because no replica can read the records. */
+    public static boolean isDamagedEverywhere(Refusal refusal) {
+        return refusal.facts().containsKey(EVERYWHERE);
+    }
+
     private static boolean isDamage(Throwable failure) {
         return Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_DATA_DAMAGED;
     }

@@ -126,9 +126,9 @@ final class FollowedHome implements Follower.Source {
     @Override
     public CompletableFuture<Long> earliest(int partition) {
         Start earliest = Start.newBuilder().setEarliest(true).build();
-        return reads.lookup(List.of(partition(partition)), earliest).thenApply(found -> {
-            if (found.get(0).hasError()) {
-                throw Errors.refusal(found.get(0).getError());
+        return reads.lookup(List.of(partition(partition)), earliest, wanted -> !reads.isSilent(wanted)).thenApply(found -> {
+            if (found.isEmpty()) {
+                throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: no leader answers");
             }
             return found.get(0).getOffset();
         });

@@ -1,5 +1,6 @@
 package io.holdfast.node.pubsub;
 
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ParentPartition;
@@ -192,7 +193,13 @@ public final class Follower {
                     ERROR_REASON_UNAUTHENTICATED,
                     ERROR_REASON_INVALID_REQUEST -> end(refusal);
             case ERROR_REASON_OFFSET_OUT_OF_RANGE -> skipDeleted(partition, refusal);
-            default -> readLater(partition, refusal.retryAfter());
+            default -> {
+                if (IntactReplicas.isDamagedEverywhere(refusal)) {
+                    end(refusal);
+                } else {
+                    readLater(partition, refusal.retryAfter());
+                }
+            }
         }
     }
 

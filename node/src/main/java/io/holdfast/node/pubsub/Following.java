@@ -1,5 +1,7 @@
 package io.holdfast.node.pubsub;
 
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.node.log.IntactReplicas;
 import com.google.common.collect.Lists;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
@@ -33,6 +35,7 @@ final class Following {
     private final Position position;
     private final Responses responses;
     private final Executor inOrder;
+    private final Consumer<Refusal> onFailure;
     private final SortedMap<Long, FollowedHome> homes = new TreeMap<>();
     private final LastValues lastValues;
     private final Follower follower;
@@ -43,6 +46,9 @@ final class Following {
     private boolean hasNewPartitions;
 
     private boolean isRunning;
+
+    /** Any thread reads it. */
+    private volatile boolean isStopped;
 
     /** @param onFailure gets the reason why following cannot continue */
     Following(
@@ -57,6 +63,7 @@ final class Following {
         this.position = position;
         this.responses = responses;
         this.inOrder = inOrder;
+        this.onFailure = onFailure;
         this.lastValues = new LastValues(position, homes, responses, inOrder, this::resume, onFailure);
         this.follower = new Follower(
                 READS_MAX,
@@ -139,10 +146,18 @@ final class Following {
         for (List<TopicPartition> some : Lists.partition(unknown, PARTITIONS_OF_LOOKUP)) {
             lookups++;
             all.add(shared.reads()
-                    .lookup(some, at)
-                    .exceptionally(failure -> List.of())
-                    // An end that is found after the start may be behind messages that the subscriber expects.
-                    .thenAcceptAsync(offsets -> found(isRunning == wasRunning ? offsets : List.of()), inOrder));
+                    // Only a new subscription waits for a leader.
+                    .lookup(some, at, partition -> !isStopped && !(wasRunning && shared.reads().isSilent(partition)))
+                    .handleAsync(
+                            (offsets, failure) -> {
+                                // An end that is found after the start may be behind messages that the subscriber expects.
+                                found(failure == null && isRunning == wasRunning ? offsets : List.of());
+                                if (failure != null && FutureFailures.of(failure) instanceof Refusal refusal && IntactReplicas.isDamagedEverywhere(refusal)) {
+                                    onFailure.accept(refusal);
+                                }
+                                return null;
+                            },
+                            inOrder));
         }
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, HomeReads.LOOKUP_PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -152,7 +167,7 @@ final class Following {
         lookups--;
         for (PartitionOffset offset : offsets) {
             FollowedHome home = homes.get(offset.getPartition().getTopicId());
-            if (home != null && !offset.hasError()) {
+            if (home != null) {
                 home.next().replace(offset.getPartition().getPartition(), Position.UNKNOWN, offset.getOffset());
                 hasNewPartitions = true;
             }
@@ -197,6 +212,7 @@ final class Following {
 
     void stop() {
         isRunning = false;
+        isStopped = true;
         follower.stop();
         homes.values().forEach(FollowedHome::stopWaiting);
     }

@@ -1,5 +1,7 @@
 package io.holdfast.node.pubsub;
 
+import java.util.function.Predicate;
+import io.holdfast.node.log.IntactReplicas;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -32,7 +34,7 @@ final class HomeReads {
     private static final int LOCAL_READS_MAX = 16;
     private static final int REMOTE_READS_MAX = 64;
     private static final int LOOKUPS_MAX = 64;
-    /** A partition without a leader occupies a turn for this long. */
+    /** A partition without a leader occupies a turn for this long, and is then known as silent. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     /** How long a new subscription waits for the leaders of its partitions. */
@@ -47,6 +49,7 @@ final class HomeReads {
     private final Turns local;
     private final Turns remote;
     private final Turns lookups;
+    private final SilentPartitions silent;
 
     HomeReads(NodeContext node, ApiCalls calls) {
         this.node = node;
@@ -54,48 +57,96 @@ final class HomeReads {
         this.local = new Turns(LOCAL_READS_MAX, node.executor());
         this.remote = new Turns(REMOTE_READS_MAX, node.executor());
         this.lookups = new Turns(LOOKUPS_MAX, node.executor());
+        this.silent = new SilentPartitions(partition -> readOne(partition, Start.newBuilder().setLatest(true).build()));
     }
 
     /** @param request has no consistency and does not wait */
     CompletableFuture<ReadResponse> read(ReadRequest request) {
         if (replica(request.getPartition()) == null) {
-            return call(remote, LogServiceGrpc.getReadMethod(), request);
+            return ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request);
         }
         ReadRequest ofAny = request.toBuilder().setConsistency(ANY).build();
         // The offset can come from a replica that is ahead of this one.
-        return call(local, LogServiceGrpc.getReadMethod(), ofAny)
+        return ofLocal(LogServiceGrpc.getReadMethod(), ofAny)
                 .exceptionallyCompose(
                         failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
-                                ? call(remote, LogServiceGrpc.getReadMethod(), request)
+                                ? ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request)
                                 : CompletableFuture.failedFuture(failure));
     }
 
     CompletableFuture<ReadLastValuesResponse> lastValues(ReadLastValuesRequest request) {
         PartitionReplica replica = replica(request.getPartition());
         return replica != null && replica.stableOffset() >= request.getUntilOffset()
-                ? call(
-                        local,
-                        LogServiceGrpc.getReadLastValuesMethod(),
+                ? ofLocal(LogServiceGrpc.getReadLastValuesMethod(),
                         request.toBuilder().setConsistency(ANY).build())
-                : call(remote, LogServiceGrpc.getReadLastValuesMethod(), request);
+                : ofLeader(request.getPartition(), LogServiceGrpc.getReadLastValuesMethod(), request);
     }
 
-    /** One result for each partition, in their order. */
-    CompletableFuture<List<PartitionOffset>> lookup(List<TopicPartition> partitions, Start at) {
+    /**
+     * The offsets that were found. Fails if no replica can read a partition.
+     *
+     * @param isWanted asked for each partition when the turn has come
+     */
+    CompletableFuture<List<PartitionOffset>> lookup(List<TopicPartition> partitions, Start at, Predicate<TopicPartition> isWanted) {
+        return lookups.run(() -> lookUpNow(partitions.stream().filter(isWanted).toList(), at))
+                .thenCompose(results -> checkDamage(results, at)
+                        .thenApply(ok -> results.stream().filter(result -> !result.hasError()).toList()));
+    }
+
+    private CompletableFuture<List<PartitionOffset>> lookUpNow(List<TopicPartition> partitions, Start at) {
+        if (partitions.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
         LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
                 .addAllPartitions(partitions)
                 .setAt(at)
                 .build();
-        return lookups.run(() -> calls.call(
-                                node.ownRequest().withDeadline(LOOKUP_PATIENCE),
-                                LogServiceGrpc.getLookupOffsetsMethod(),
-                                request)
-                        .orTimeout(LOOKUP_PATIENCE.plus(PATIENCE).toSeconds(), TimeUnit.SECONDS))
-                .thenApply(LookupOffsetsResponse::getOffsetsList);
+        return calls.call(node.ownRequest().withDeadline(LOOKUP_PATIENCE), LogServiceGrpc.getLookupOffsetsMethod(), request)
+                .thenApply(LookupOffsetsResponse::getOffsetsList)
+                .orTimeout(LOOKUP_PATIENCE.plus(PATIENCE).toSeconds(), TimeUnit.SECONDS)
+                .whenComplete((results, failure) -> {
+                    for (int i = 0; i < partitions.size(); i++) {
+                        silent.failed(
+                                partitions.get(i),
+                                failure == null ? results.get(i).getError().getReason() : ErrorReason.ERROR_REASON_UNAVAILABLE);
+                    }
+                });
     }
 
-    private <Q, R> CompletableFuture<R> call(Turns turns, MethodDescriptor<Q, R> method, Q request) {
-        return turns.run(() -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
+    /** A lookup asks one replica, and a read asks all. */
+    private CompletableFuture<Void> checkDamage(List<PartitionOffset> results, Start at) {
+        return CompletableFuture.allOf(results.stream()
+                .filter(result -> result.getError().getReason() == ErrorReason.ERROR_REASON_DATA_DAMAGED)
+                .map(result -> readOne(result.getPartition(), at).handle((response, failure) -> {
+                    if (failure != null && IntactReplicas.isDamagedEverywhere(Errors.refusal(failure))) {
+                        throw Errors.ofRead(failure);
+                    }
+                    return result;
+                }))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<ReadResponse> readOne(TopicPartition partition, Start at) {
+        ReadRequest request = ReadRequest.newBuilder()
+                .setPartition(partition)
+                .setStart(at)
+                .setRecordsMax(1)
+                .setBytesMax(1)
+                .build();
+        return calls.call(node.ownRequest().withDeadline(PATIENCE), LogServiceGrpc.getReadMethod(), request);
+    }
+
+    /** Whether it is useless to ask the leader of a partition now. */
+    boolean isSilent(TopicPartition partition) {
+        return silent.isSilent(partition);
+    }
+
+    private <Q, R> CompletableFuture<R> ofLeader(TopicPartition partition, MethodDescriptor<Q, R> method, Q request) {
+        return silent.call(partition, remote, () -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
+    }
+
+    private <Q, R> CompletableFuture<R> ofLocal(MethodDescriptor<Q, R> method, Q request) {
+        return local.run(() -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
     }
 
     /** Waits some seconds for the record at an offset, without a turn. Completes with whether the record has come. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.pubsub;
 
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
 import io.holdfast.subject.Subject;
@@ -94,7 +95,7 @@ final class LastValues {
     }
 
     private void failed(Refusal refusal) {
-        if (refusal.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST) {
+        if (refusal.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST || IntactReplicas.isDamagedEverywhere(refusal)) {
             onFailure.accept(refusal);
         }
     }

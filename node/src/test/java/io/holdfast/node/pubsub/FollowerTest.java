@@ -1,5 +1,8 @@
 package io.holdfast.node.pubsub;
 
+import io.holdfast.node.log.IntactReplicas;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.consensus.Refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.v1.ReadResponse;
@@ -26,13 +29,13 @@ class FollowerTest implements Follower.Source {
     private final Deque<Runnable> steps = new ArrayDeque<>();
     private boolean isReady = true;
     private int reads;
+    private final Deque<Refusal> refusals = new ArrayDeque<>();
+    private final List<Refusal> failures = new ArrayList<>();
 
     private final Follower follower = new Follower(
             READS_MAX,
             () -> isReady,
-            refusal -> {
-                throw new AssertionError(refusal);
-            },
+            failures::add,
             steps::add,
             (task, nanos) -> steps.add(task));
 
@@ -93,6 +96,18 @@ class FollowerTest implements Follower.Source {
         assertThat(sent).containsExactly(0, 1);
     }
 
+    @Test
+    void shouldReadDamagedRecordsAgainUntilNoReplicaHasThem() {
+        add(0, 1);
+        refusals.add(Refusal.of(ErrorReason.ERROR_REASON_DATA_DAMAGED, "here"));
+        refusals.add(Refusal.of(
+                ErrorReason.ERROR_REASON_DATA_DAMAGED, "everywhere", Map.of(IntactReplicas.EVERYWHERE, "true")));
+
+        run();
+
+        assertThat(failures).map(Refusal::message).containsExactly("everywhere");
+    }
+
     @Override
     public Map<Integer, Long> next() {
         return next;
@@ -106,6 +121,9 @@ class FollowerTest implements Follower.Source {
     @Override
     public CompletableFuture<ReadResponse> read(int partition, long offset) {
         reads++;
+        if (!refusals.isEmpty()) {
+            return CompletableFuture.failedFuture(refusals.remove());
+        }
         ReadResponse.Builder response = ReadResponse.newBuilder().setHighWatermark(ends.get(partition));
         if (offset < ends.get(partition)) {
             response.addRecords(StoredRecord.newBuilder().setOffset(offset));
