@@ -1,8 +1,5 @@
 package io.holdfast.chaos;
 
-import io.holdfast.client.Position;
-import io.holdfast.client.SubscriptionSettings;
-import io.holdfast.client.Subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,10 +7,13 @@ import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.PartitionDescription;
+import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
+import io.holdfast.client.Subscription;
+import io.holdfast.client.SubscriptionSettings;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Start;
@@ -93,8 +93,11 @@ class HiddenDamageIT {
                         HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.DATA_DAMAGED));
         assertThatThrownBy(() -> readOne("all", 1, 4)).hasMessageContaining("no replica can read");
         try (Subscription subscription = client.subjects()
-                .subscribe(SubscriptionSettings.builder("all").from(Position.earliest()).build())) {
-            assertThatThrownBy(() -> IntStream.range(0, RECORDS).forEach(i -> subscription.poll(RunningCluster.PATIENCE)))
+                .subscribe(SubscriptionSettings.builder("all")
+                        .from(Position.earliest())
+                        .build())) {
+            assertThatThrownBy(
+                            () -> IntStream.range(0, RECORDS).forEach(i -> subscription.poll(RunningCluster.PATIENCE)))
                     .hasMessageContaining("no replica can read");
         }
     }

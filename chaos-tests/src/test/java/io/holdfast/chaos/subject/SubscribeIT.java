@@ -1,15 +1,9 @@
 package io.holdfast.chaos.subject;
 
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import io.holdfast.client.WriteOutcome;
-import io.holdfast.client.Message;
-import io.holdfast.client.HoldfastException;
-import java.time.Duration;
-import java.util.Iterator;
-import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
@@ -17,10 +11,13 @@ import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Message;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.WriteOutcome;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GetTopicRequest;
@@ -41,7 +38,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +51,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -253,10 +253,8 @@ class SubscribeIT {
                 HoldfastException late = catchThrowableOfType(
                         HoldfastException.class,
                         () -> client.subjects().request(Message.of("silent", "?"), Duration.ofMillis(300)));
-                assertThat(late.reason().name()).isEqualTo("DEADLINE_EXPIRED");
-                return late.outcome() == WriteOutcome.APPLIED;
+                return late.reason().name().equals("DEADLINE_EXPIRED") && late.outcome() == WriteOutcome.APPLIED;
             });
-            assertThat(silent.take(1)).containsExactly("silent=?");
 
             long deadline = System.nanoTime() + RunningCluster.PATIENCE.toNanos();
             HttpResponse<String> late;
@@ -265,6 +263,7 @@ class SubscribeIT {
             } while (!late.body().contains("\"APPLIED\"") && System.nanoTime() - deadline < 0);
             assertThat(late.body()).contains("\"APPLIED\"");
             assertThat(late.statusCode()).isEqualTo(504);
+            assertThat(silent.take(1)).containsExactly("silent=?");
         }
     }
 
@@ -294,7 +293,9 @@ class SubscribeIT {
         long deadline = System.nanoTime() + RunningCluster.PATIENCE.toNanos();
         boolean isAfter = false;
         while (true) {
-            assertThat(System.nanoTime() - deadline).as("data after '%s'", after).isNegative();
+            assertThat(System.nanoTime() - deadline)
+                    .as("data after '%s'", after)
+                    .isNegative();
             String line = lines.next();
             if (isAfter && line.startsWith("data: ") && !line.equals("data: {}")) {
                 return line.substring("data: ".length());

@@ -126,12 +126,14 @@ final class FollowedHome implements Follower.Source {
     @Override
     public CompletableFuture<Long> earliest(int partition) {
         Start earliest = Start.newBuilder().setEarliest(true).build();
-        return reads.lookup(List.of(partition(partition)), earliest, wanted -> !reads.isSilent(wanted)).thenApply(found -> {
-            if (found.isEmpty()) {
-                throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: no leader answers");
-            }
-            return found.get(0).getOffset();
-        });
+        return reads.lookup(List.of(partition(partition)), earliest, wanted -> !reads.isSilent(wanted))
+                .thenApply(found -> {
+                    if (found.isEmpty()) {
+                        throw Refusal.of(
+                                ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: no leader answers");
+                    }
+                    return found.get(0).getOffset();
+                });
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.holdfast.node.pubsub;
 
-import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ReadResponse;
 import java.time.Duration;

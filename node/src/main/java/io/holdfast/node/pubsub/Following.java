@@ -1,12 +1,12 @@
 package io.holdfast.node.pubsub;
 
-import io.holdfast.consensus.FutureFailures;
-import io.holdfast.node.log.IntactReplicas;
 import com.google.common.collect.Lists;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Headers;
 import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Start;
@@ -147,12 +147,19 @@ final class Following {
             lookups++;
             all.add(shared.reads()
                     // Only a new subscription waits for a leader.
-                    .lookup(some, at, partition -> !isStopped && !(wasRunning && shared.reads().isSilent(partition)))
+                    .lookup(
+                            some,
+                            at,
+                            partition ->
+                                    !isStopped && !(wasRunning && shared.reads().isSilent(partition)))
                     .handleAsync(
                             (offsets, failure) -> {
-                                // An end that is found after the start may be behind messages that the subscriber expects.
+                                // An end that is found after the start may be behind messages that the subscriber
+                                // expects.
                                 found(failure == null && isRunning == wasRunning ? offsets : List.of());
-                                if (failure != null && FutureFailures.of(failure) instanceof Refusal refusal && IntactReplicas.isDamagedEverywhere(refusal)) {
+                                if (failure != null
+                                        && FutureFailures.of(failure) instanceof Refusal refusal
+                                        && IntactReplicas.isDamagedEverywhere(refusal)) {
                                     onFailure.accept(refusal);
                                 }
                                 return null;

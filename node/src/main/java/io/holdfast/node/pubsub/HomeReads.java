@@ -1,11 +1,10 @@
 package io.holdfast.node.pubsub;
 
-import java.util.function.Predicate;
-import io.holdfast.node.log.IntactReplicas;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.ErrorReason;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,8 @@ final class HomeReads {
         this.local = new Turns(LOCAL_READS_MAX, node.executor());
         this.remote = new Turns(REMOTE_READS_MAX, node.executor());
         this.lookups = new Turns(LOOKUPS_MAX, node.executor());
-        this.silent = new SilentPartitions(partition -> readOne(partition, Start.newBuilder().setLatest(true).build()));
+        this.silent = new SilentPartitions(partition ->
+                readOne(partition, Start.newBuilder().setLatest(true).build()));
     }
 
     /** @param request has no consistency and does not wait */
@@ -77,7 +78,8 @@ final class HomeReads {
     CompletableFuture<ReadLastValuesResponse> lastValues(ReadLastValuesRequest request) {
         PartitionReplica replica = replica(request.getPartition());
         return replica != null && replica.stableOffset() >= request.getUntilOffset()
-                ? ofLocal(LogServiceGrpc.getReadLastValuesMethod(),
+                ? ofLocal(
+                        LogServiceGrpc.getReadLastValuesMethod(),
                         request.toBuilder().setConsistency(ANY).build())
                 : ofLeader(request.getPartition(), LogServiceGrpc.getReadLastValuesMethod(), request);
     }
@@ -87,10 +89,13 @@ final class HomeReads {
      *
      * @param isWanted asked for each partition when the turn has come
      */
-    CompletableFuture<List<PartitionOffset>> lookup(List<TopicPartition> partitions, Start at, Predicate<TopicPartition> isWanted) {
+    CompletableFuture<List<PartitionOffset>> lookup(
+            List<TopicPartition> partitions, Start at, Predicate<TopicPartition> isWanted) {
         return lookups.run(() -> lookUpNow(partitions.stream().filter(isWanted).toList(), at))
                 .thenCompose(results -> checkDamage(results, at)
-                        .thenApply(ok -> results.stream().filter(result -> !result.hasError()).toList()));
+                        .thenApply(ok -> results.stream()
+                                .filter(result -> !result.hasError())
+                                .toList()));
     }
 
     private CompletableFuture<List<PartitionOffset>> lookUpNow(List<TopicPartition> partitions, Start at) {
@@ -101,14 +106,19 @@ final class HomeReads {
                 .addAllPartitions(partitions)
                 .setAt(at)
                 .build();
-        return calls.call(node.ownRequest().withDeadline(LOOKUP_PATIENCE), LogServiceGrpc.getLookupOffsetsMethod(), request)
+        return calls.call(
+                        node.ownRequest().withDeadline(LOOKUP_PATIENCE),
+                        LogServiceGrpc.getLookupOffsetsMethod(),
+                        request)
                 .thenApply(LookupOffsetsResponse::getOffsetsList)
                 .orTimeout(LOOKUP_PATIENCE.plus(PATIENCE).toSeconds(), TimeUnit.SECONDS)
                 .whenComplete((results, failure) -> {
                     for (int i = 0; i < partitions.size(); i++) {
                         silent.failed(
                                 partitions.get(i),
-                                failure == null ? results.get(i).getError().getReason() : ErrorReason.ERROR_REASON_UNAVAILABLE);
+                                failure == null
+                                        ? results.get(i).getError().getReason()
+                                        : ErrorReason.ERROR_REASON_UNAVAILABLE);
                     }
                 });
     }
@@ -142,7 +152,8 @@ final class HomeReads {
     }
 
     private <Q, R> CompletableFuture<R> ofLeader(TopicPartition partition, MethodDescriptor<Q, R> method, Q request) {
-        return silent.call(partition, remote, () -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
+        return silent.call(
+                partition, remote, () -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
     }
 
     private <Q, R> CompletableFuture<R> ofLocal(MethodDescriptor<Q, R> method, Q request) {

@@ -1,7 +1,7 @@
 package io.holdfast.node.pubsub;
 
-import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Errors;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
@@ -95,7 +95,8 @@ final class LastValues {
     }
 
     private void failed(Refusal refusal) {
-        if (refusal.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST || IntactReplicas.isDamagedEverywhere(refusal)) {
+        if (refusal.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST
+                || IntactReplicas.isDamagedEverywhere(refusal)) {
             onFailure.accept(refusal);
         }
     }

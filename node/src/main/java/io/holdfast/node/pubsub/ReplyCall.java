@@ -60,10 +60,7 @@ final class ReplyCall implements LiveReceiver {
         ReplyCall call = new ReplyCall(SubjectNames.subject(record.getSubject()));
         RouterSession session = router.open(() -> context, RouterSession.Listener.NONE);
         ScheduledFuture<?> timeout = node.timer()
-                .schedule(
-                        () -> node.executor().execute(() -> call.expire(waitMs)),
-                        waitMs,
-                        TimeUnit.MILLISECONDS);
+                .schedule(() -> node.executor().execute(() -> call.expire(waitMs)), waitMs, TimeUnit.MILLISECONDS);
         context.whenCancelledBefore(call.reply, () -> call.expire(waitMs));
         try {
             call.publish(session, record);
@@ -117,9 +114,16 @@ final class ReplyCall implements LiveReceiver {
     private void expire(long waitMs) {
         WriteOutcome known = giveUp();
         String message = known == WriteOutcome.WRITE_OUTCOME_APPLIED
-                ? "wait longer, or look at the subscribers of '" + subject + "': the request was published, and none has replied"
-                : "wait longer: the request to '" + subject + "' " + (known == WriteOutcome.WRITE_OUTCOME_UNKNOWN ? "was not confirmed" : "was not published");
-        fail(new Refusal(ErrorReason.ERROR_REASON_DEADLINE_EXPIRED, known, message + " within " + waitMs + " ms", null, Map.of()));
+                ? "wait longer, or look at the subscribers of '" + subject
+                        + "': the request was published, and none has replied"
+                : "wait longer: the request to '" + subject + "' "
+                        + (known == WriteOutcome.WRITE_OUTCOME_UNKNOWN ? "was not confirmed" : "was not published");
+        fail(new Refusal(
+                ErrorReason.ERROR_REASON_DEADLINE_EXPIRED,
+                known,
+                message + " within " + waitMs + " ms",
+                null,
+                Map.of()));
     }
 
     private void revoke(Refusal why) {

@@ -1,10 +1,10 @@
 package io.holdfast.node.pubsub;
 
-import io.holdfast.node.log.IntactReplicas;
-import io.holdfast.v1.ErrorReason;
-import io.holdfast.consensus.Refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.log.IntactReplicas;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.StoredRecord;
 import java.util.ArrayDeque;
@@ -32,12 +32,8 @@ class FollowerTest implements Follower.Source {
     private final Deque<Refusal> refusals = new ArrayDeque<>();
     private final List<Refusal> failures = new ArrayList<>();
 
-    private final Follower follower = new Follower(
-            READS_MAX,
-            () -> isReady,
-            failures::add,
-            steps::add,
-            (task, nanos) -> steps.add(task));
+    private final Follower follower =
+            new Follower(READS_MAX, () -> isReady, failures::add, steps::add, (task, nanos) -> steps.add(task));
 
     private void add(int partition, long records) {
         next.put(partition, 0L);

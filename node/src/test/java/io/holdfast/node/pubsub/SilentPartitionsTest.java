@@ -12,8 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SilentPartitionsTest {
-    private static final TopicPartition STUCK = TopicPartition.newBuilder().setTopic("stuck").build();
-    private static final TopicPartition HEALTHY = TopicPartition.newBuilder().setTopic("healthy").build();
+    private static final TopicPartition STUCK =
+            TopicPartition.newBuilder().setTopic("stuck").build();
+    private static final TopicPartition HEALTHY =
+            TopicPartition.newBuilder().setTopic("healthy").build();
     private static final Refusal NO_ANSWER = Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "no answer");
 
     private final List<CompletableFuture<?>> probes = new ArrayList<>();
@@ -31,7 +33,8 @@ class SilentPartitionsTest {
     void shouldGiveTheTurnsToOthersAfterOneReadWithoutAnAnswer() {
         CompletableFuture<String> first = new CompletableFuture<>();
         silent.call(STUCK, turns, () -> first);
-        List<CompletableFuture<String>> waiting = Stream.generate(() -> silent.call(STUCK, turns, CompletableFuture<String>::new))
+        List<CompletableFuture<String>> waiting = Stream.generate(
+                        () -> silent.call(STUCK, turns, CompletableFuture<String>::new))
                 .limit(10)
                 .toList();
         CompletableFuture<String> healthy = read(HEALTHY);

@@ -129,7 +129,7 @@ final class Problems {
                     ERROR_REASON_TOPIC_DELETED,
                     ERROR_REASON_PARTITION_NOT_FOUND,
                     ERROR_REASON_GROUP_NOT_FOUND,
-ERROR_REASON_NO_RESPONDERS,
+                    ERROR_REASON_NO_RESPONDERS,
                     ERROR_REASON_SCHEDULE_NOT_FOUND,
                     ERROR_REASON_DEAD_LETTER_NOT_FOUND,
                     ERROR_REASON_RECORD_NOT_FOUND,
