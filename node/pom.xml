@@ -83,6 +83,7 @@
               <arg value="--instrumentation_includes=io.holdfast.**"/>
               <!-- The hooks for Unsafe fail inside Netty. -->
               <arg value="--custom_hook_includes=io.holdfast.**"/>
+              <arg value="-dict=${project.build.testOutputDirectory}/nats-fuzz.dict"/>
               <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
             </java>
           </target></configuration>
