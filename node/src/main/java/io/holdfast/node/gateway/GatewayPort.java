@@ -61,7 +61,8 @@ public final class GatewayPort implements Closeable {
                                         .addLast(
                                                 acceptsPlaintext
                                                         ? new OptionalSslHandler(tls)
-                                                        : tls.newHandler(channel.alloc()));
+                                                        : tls.newHandler(channel.alloc()))
+                                        .addLast(new ExpiryCheck());
                             }
                             handlers.accept(channel);
                         }

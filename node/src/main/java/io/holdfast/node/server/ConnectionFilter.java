@@ -1,13 +1,16 @@
 package io.holdfast.node.server;
 
 import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.request.UserConnections.Connection;
+import io.holdfast.node.tls.ResumedSessions;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Tells {@link UserConnections} when gRPC clients connect and disconnect. */
+/** Tells {@link UserConnections} when gRPC clients connect and disconnect, and disregards expired certificates. */
 final class ConnectionFilter extends ServerTransportFilter {
     private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("connection");
 
@@ -24,7 +27,12 @@ final class ConnectionFilter extends ServerTransportFilter {
 
     @Override
     public Attributes transportReady(Attributes attributes) {
-        return attributes.toBuilder().set(CONNECTION, connections.opened()).build();
+        Attributes.Builder ready = attributes.toBuilder().set(CONNECTION, connections.opened());
+        SSLSession tls = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        if (tls != null && ResumedSessions.hasExpiredCertificate(tls)) {
+            ready.discard(Grpc.TRANSPORT_ATTR_SSL_SESSION); // its calls are anonymous
+        }
+        return ready.build();
     }
 
     @Override
