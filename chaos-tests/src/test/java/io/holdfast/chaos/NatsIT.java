@@ -221,6 +221,8 @@ class NatsIT {
         Connection moving = nats.connect(
                 cluster.natsAddress(3), options -> options.connectionListener((from, event) -> events.add(event)));
         Subscription subscription = moving.subscribe("alerts");
+        moving.flush(
+                PATIENCE); // a socket that closes with unread bytes is reset, and the client can lose the last INFO
         RunningCluster.await(
                 "the other nodes", PATIENCE, () -> moving.getServers().size() == 3);
 

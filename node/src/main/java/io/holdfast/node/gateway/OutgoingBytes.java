@@ -133,8 +133,8 @@ public final class OutgoingBytes {
         }
     }
 
-    /** While the client does not read, frames stay here, where they fill their buffers. */
-    private void send() {
+    /** While the client does not read, frames stay here, where they fill their buffers. On the event loop. */
+    public void send() {
         Chunk chunk;
         while (channel.isWritable() && (chunk = take()) != null) {
             write(chunk);

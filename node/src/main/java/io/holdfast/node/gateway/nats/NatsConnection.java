@@ -214,7 +214,10 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
 
     /** Tells the client what has changed since its last INFO. Any thread. */
     void infoChanged() {
-        connection.execute(this::sendInfo);
+        connection.execute(() -> {
+            sendInfo();
+            output.send(); // if the node stops, the loop's next task can be the one that closes the connection
+        });
     }
 
     private void sendInfo() {
