@@ -71,7 +71,7 @@ class JsonTest {
                 .setValue(ByteString.copyFromUtf8("{\"id\":\n7.10}"))
                 .build();
         String start = "{\"keyBase64\":\"/w==\",";
-        String end = ",\"headers\":[],\"messageId\":\"\"}";
+        String end = ",\"headers\":[],\"messageId\":\"\",\"subject\":\"\",\"replyTo\":\"\"}";
         assertThat(new String(new MessageJson(RecordFormat.TEXT).bytes(record), UTF_8))
                 .isEqualTo(start + "\"value\":\"{\\\"id\\\":\\n7.10}\"" + end);
         assertThat(new String(new MessageJson(RecordFormat.JSON).bytes(record), UTF_8))
