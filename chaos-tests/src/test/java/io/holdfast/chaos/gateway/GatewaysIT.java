@@ -223,7 +223,7 @@ class GatewaysIT {
             }
             try (Stream<String> values = gateway.subscribe(filter)) {
                 client.security().revoke(publishAndConsume(login, ResourceType.SUBJECT, filter));
-                assertRefused(Refused.Kind.DENIED, values::toList);
+                assertRefused(Refused.Kind.DENIED, () -> values.forEach(value -> {}));
             }
         }
     }
@@ -247,7 +247,7 @@ class GatewaysIT {
             }
             try (Stream<String> values = gateway.subscribe(scene.name)) {
                 client.security().revoke(publishAndConsume(login, ResourceType.TOPIC, scene.name));
-                assertRefused(Refused.Kind.DENIED, values::toList);
+                assertRefused(Refused.Kind.DENIED, () -> values.forEach(value -> {}));
             }
         }
     }
