@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.node.live.Backlog;
+import io.holdfast.node.live.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -116,7 +117,7 @@ public final class OutgoingBytes {
         }
         if (!isDue) {
             isDue = true;
-            sendLater();
+            EventLoops.afterReads(channel.eventLoop(), this::sendLater);
         }
         return last;
     }

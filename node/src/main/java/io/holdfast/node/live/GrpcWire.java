@@ -1,7 +1,6 @@
 package io.holdfast.node.live;
 
 import io.holdfast.internal.v1.LinkBatch;
-import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ abstract class GrpcWire implements Wire {
 
     final void received(LinkBatch batch) {
         if (eventLoop == null) {
-            eventLoop = ThreadExecutorMap.currentExecutor();
+            eventLoop = EventLoops.current();
         }
         Attached to = attached;
         if (to == null) {
@@ -67,9 +66,11 @@ abstract class GrpcWire implements Wire {
     @Override
     public final void execute(Runnable task) {
         Executor loop = eventLoop;
-        if ((loop == null || !accepts(loop, task)) && !accepts(fallback, task)) {
-            LOG.debug("a link sends nothing more, because the node has stopped");
-        }
+        EventLoops.afterReads(loop, () -> {
+            if ((loop == null || !accepts(loop, task)) && !accepts(fallback, task)) {
+                LOG.debug("a link sends nothing more, because the node has stopped");
+            }
+        });
     }
 
     private static boolean accepts(Executor executor, Runnable task) {
