@@ -28,7 +28,7 @@ final class Link {
     /** The wire gets no more than this ahead of the acknowledgements, so that interest and heartbeats do not wait long. */
     private static final long WINDOW_BYTES = 4 << 20;
     /** From here to the window, the pause of publishers grows. */
-    private static final long BEHIND_BYTES = 512 << 10;
+    private static final long BEHIND_BYTES = 2 << 20;
 
     private static final long BATCH_BYTES = 64 << 10;
     private static final int BATCH_CHANGES = 500;

@@ -60,6 +60,7 @@ public final class NodeChannels implements Closeable {
     public ManagedChannel open(String address) {
         return builder(target(address))
                 .directExecutor()
+                .disableRetry()
                 .flowControlWindow(OWN_WINDOW_BYTES)
                 .build();
     }
