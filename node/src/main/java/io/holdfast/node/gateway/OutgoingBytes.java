@@ -26,6 +26,10 @@ public final class OutgoingBytes {
     private static final int CHUNK_BYTES_MIN = 256;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
     private static final int ANSWER_BYTES_MAX = 256 << 10;
+    /** A smaller frame is joined first, because each write to a buffer costs more than copying it. */
+    private static final int JOINED_BYTES_MAX = 512;
+
+    private static final ThreadLocal<byte[]> JOINED = ThreadLocal.withInitial(() -> new byte[JOINED_BYTES_MAX]);
 
     private final Channel channel;
     private final Backlog backlog;
@@ -88,10 +92,19 @@ public final class OutgoingBytes {
     public synchronized boolean message(byte[] head, byte[] middle, byte[] tail) {
         int size = head.length + middle.length + tail.length;
         Chunk chunk = !hasEnded && backlog.offer(size) ? room(size) : null;
-        if (chunk != null) {
-            chunk.bytes.writeBytes(head).writeBytes(middle).writeBytes(tail);
+        if (chunk == null) {
+            return false;
         }
-        return chunk != null;
+        if (size > JOINED_BYTES_MAX) {
+            chunk.bytes.writeBytes(head).writeBytes(middle).writeBytes(tail);
+            return true;
+        }
+        byte[] joined = JOINED.get();
+        System.arraycopy(head, 0, joined, 0, head.length);
+        System.arraycopy(middle, 0, joined, head.length, middle.length);
+        System.arraycopy(tail, 0, joined, head.length + middle.length, tail.length);
+        chunk.bytes.writeBytes(joined, 0, size);
+        return true;
     }
 
     /** Null if nothing more is sent. */
