@@ -1,6 +1,6 @@
 #!/bin/sh
 # Measures live messages with jnats, NATS's Java client, and its default settings. Runs the same loads on Holdfast and on nats-server in
-# turn, on this machine, and writes a table to bench/target/nats.md. Needs nats-server on the PATH. Takes about 6 minutes.
+# turn, on this machine, and writes a table to bench/target/nats.md. Needs nats-server on the PATH. Takes about 8 minutes.
 #
 #   bench/nats.sh
 #   SYSTEMS=holdfast NODES=3 ROUNDS=3 bench/nats.sh
@@ -11,14 +11,14 @@
 # At full speed, at most 100,000 deliveries are on their way. The steady load has 1,000 messages per second for one subscriber, and 100
 # for a hundred. Its latency is the time from the call of publish until a subscriber's handler has the message.
 #
-# WARM_SECONDS (40) is the load on each system before the first measurement. Each load then runs for 2 s, and is measured for
+# WARM_SECONDS (60) is the load on each system before the first measurement. Each load then runs for 2 s, and is measured for
 # SECONDS_EACH (6). Other variables: ROUNDS (1), OUT, BENCH_WORK (folder for all data).
 . "$(dirname "$0")/lib.sh"
 systems=${SYSTEMS:-holdfast nats}
 sizes=${NODES:-1 3}
 rounds=${ROUNDS:-1}
 seconds=${SECONDS_EACH:-6}
-warm=${WARM_SECONDS:-40}
+warm=${WARM_SECONDS:-60}
 out=${OUT:-$here/target/nats.md}
 results=$work/nats-results
 system=none
