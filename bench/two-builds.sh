@@ -1,6 +1,6 @@
 #!/bin/sh
 # Compares the processor time that the nodes of two builds need to write and read a topic without transactions. Writes a table to
-# bench/target/two-builds.md. Takes about 5 minutes after both are built, and 15 GB of free disk.
+# bench/target/two-builds.md. Takes about 7 minutes after both are built, and 15 GB of free disk.
 #
 #   bench/two-builds.sh OTHER        OTHER is another checkout, an unpacked tar.gz, or a folder with all jars of a node
 #   ENGINE=ratis CLIENT=holdfast ROUNDS=10 bench/two-builds.sh ../holdfast-before
