@@ -1,107 +1,53 @@
 #!/bin/sh
-# Compares Holdfast with Kafka. Runs the same loads on three nodes of each system in turn, on this machine, and writes a table
-# of medians. Kafka comes from Maven Central. By default, Kafka acknowledges before it flushes. In the rows named fsync it
-# flushes first, as Holdfast always does.
+# Compares Holdfast with Kafka, which comes from Maven Central. Starts three nodes of each system on this machine, and runs the same
+# loads on them in turn. Writes compare.md and compare.svg to bench/target. Takes about 40 minutes, and 30 GB of free disk.
 #
-#   bench/compare.sh                 all workloads, two rounds each, about 45 minutes
-#   ROUNDS=1 WORKLOADS="w1 w3" bench/compare.sh
-#   SYSTEMS="holdfast shared kafka" WORKLOADS="many16 many256 many256max many1000" bench/compare.sh
+#   bench/compare.sh
+#   SYSTEMS="shared kafka" CLIENTS=kafka WORKLOADS="write16 rate16" bench/compare.sh
 #
-# Loads at full speed: w1 (1 partition, batches of 64 KB), w1b (batches of 1 MB), w2 (16 partitions), w2small (records of 100
-# bytes), many256max (256 partitions), w4 (one consumer). At a fixed rate: w3 (1 partition), many16, many256, many1000.
+# SYSTEMS: ratis and shared are Holdfast with these engines. kafka acknowledges before it flushes, which is its default. flushing is
+# the same Kafka with flush.messages=1: like Holdfast, it flushes first.
 #
-# The system "shared" is Holdfast with partitions.engine: shared. In "gateway", Kafka's client uses Holdfast.
+# CLIENTS: kafka is Kafka's Java client, holdfast is our own. Both keep their default settings.
 #
-# FILL_CACHE_GB=18 fills the page cache with a file before each system starts, and keeps the file until the end. On a virtual
-# machine, the first write to unused memory takes several times as long, which would slow down the first system. Servers and
-# clients are warm: each load runs for CLIENT_WARM_SECONDS before it is measured.
+# WORKLOADS: write1 and write16 write to 1 and 16 partitions at full speed; large16 does so with batches of 256 KiB. rate16 writes
+# 1,000 records/s to 16 partitions, and rate256 5,000 records/s to 256. read is one consumer. On request, there are also write256,
+# and rate1000 with 5,000 records/s to 1,000 partitions, which is too much for Ratis. Records have 1 KB.
 #
-# Needs about 50 GB of free disk. Other variables: SECONDS_EACH (15), CLIENT_WARM_SECONDS (20), WARM_SECONDS (240; whole
-# minutes), OUT (bench/target/compare.md), BENCH_WORK (folder for all data).
+# Each cluster gets write16 from Kafka's client for its first minute. Each load then runs for WARM_SECONDS (30) to warm it up, and is
+# measured for SECONDS_EACH (10) in each of ROUNDS (3). Other variables: OUT (a folder), BENCH_WORK (folder for all data).
 . "$(dirname "$0")/lib.sh"
-rounds=${ROUNDS:-2}
-workloads=${WORKLOADS:-w1 w1b w2 w2small w3 w4}
-systems=${SYSTEMS:-holdfast kafka}
-seconds=${SECONDS_EACH:-15}
-warm=${WARM_SECONDS:-240}
-client_warm=${CLIENT_WARM_SECONDS:-20}
-out=${OUT:-$here/target/compare.md}
-results=$work/results
-system=none
+systems=${SYSTEMS:-ratis shared kafka flushing}
+clients=${CLIENTS:-kafka holdfast}
+workloads=${WORKLOADS:-write1 write16 large16 rate16 read rate256}
+rounds=${ROUNDS:-3}
+seconds=${SECONDS_EACH:-10}
+warm=${WARM_SECONDS:-30}
+out=${OUT:-$here/target}
+results=$work/compare-results
+client=kafka
+round=1
+started=
 
-cleanup() {
-  [ "$system" = none ] || "down_$system"
-  rm -f "$work/cache"
-}
-trap cleanup EXIT
+stop_all() { for system in $started; do stop_system; done; }
+trap stop_all EXIT
 trap 'exit 1' INT TERM
 
-up_gateway() {
-  up_holdfast
-  servers=$kafka_ports
-  client=kafka
-}
-
-down_gateway() {
-  client=
-  down_holdfast
-}
-
-fill_cache() {
-  [ -z "${FILL_CACHE_GB:-}" ] || dd if=/dev/zero of="$work/cache" bs=1M count=$((FILL_CACHE_GB * 1024)) 2> /dev/null
-}
-
-linger() { if [ "${client:-$system}" = kafka ]; then echo 5; else echo 0; fi; }
-
-workload() {
-  case $1 in
-    w1) load w1 load=produce warm="$client_warm" delete=true topic=w1 batch=65536 linger="$(linger)" ;;
-    w1b) load w1b load=produce warm="$client_warm" delete=true topic=w1b batch=1000000 linger="$(linger)" ;;
-    w1fsync) load w1fsync load=produce warm="$client_warm" delete=true topic=w1fsync flush=true batch=65536 linger="$(linger)" ;;
-    w2) load w2 load=produce warm="$client_warm" delete=true topic=w2 partitions=16 batch=65536 linger="$(linger)" ;;
-    w2small) load w2small load=produce warm="$client_warm" delete=true topic=w2small partitions=16 size=100 batch=65536 linger="$(linger)" ;;
-    w3) load w3 load=e2e topic=w3 rate=1000 warm="$client_warm" ;;
-    w3fsync) load w3fsync load=e2e topic=w3fsync flush=true rate=1000 warm="$client_warm" ;;
-    w4) load fill load=produce topic=w4 batch=1000000 rate=50000 linger="$(linger)"
-      load w4 load=consume topic=w4 warm="$client_warm" ;;
-    many16) load many16 load=produce topic=many16 partitions=16 rate=1000 warm="$client_warm" ;;
-    many256) load many256 load=produce topic=many256 partitions=256 rate=5000 warm="$client_warm" ;;
-    many256max) load many256max load=produce topic=many256 partitions=256 window=16000000 warm="$client_warm" linger="$(linger)" ;;
-    # Ratis cannot have so many partitions open on a small machine.
-    many1000) [ "$system" = holdfast ] || load many1000 load=produce topic=many1000 partitions=1000 rate=5000 warm="$client_warm" ;;
-    *) echo "there is no workload $1" >&2; exit 2 ;;
-  esac
-}
-
-# Writes and deletes small pieces, because the output of ten minutes would not fit on the disk.
-warm_up() {
-  keep=$seconds
-  seconds=30
-  for piece in $(seq $((warm / 60))); do
-    load warm load=produce topic="warm$piece" partitions=16 batch=65536 warm=0 delete=true linger="$(linger)"
-    load warm load=produce topic="warmed$piece" batch=200000 warm=0 delete=true linger="$(linger)"
-  done
-  seconds=$keep
-}
-
-mkdir -p "$work"
 rm -rf "$results"
-mkdir -p "$results"
+mkdir -p "$results" "$out"
 build
 fetch_kafka
-round=1
-while [ $round -le "$rounds" ]; do
-  for next in $systems; do
-    fill_cache
-    "up_$next"
-    system=$next
-    warm_up
-    for one in $workloads; do workload "$one"; done
-    "down_$system"
-    system=none
-  done
-  round=$((round + 1))
+set --
+for next in $(echo "$systems" | sed s/flushing/kafka/ | tr ' ' '\n' | sort -ru); do
+  started="$started $next"
+  start_system "$next"
+  # With batch=1, the load changes the partition after each record. The client keeps its own batch size.
+  load first load=produce topic=first partitions=16 batch=1 warm=0 seconds=60 delete=true
+  set -- "$@" "$next.pids=$pids" "$next.kafka=$servers" "$next.holdfast=$own_servers"
 done
-"$java" -cp "$classpath" io.holdfast.bench.peer.PeerTable "$results" "$out" \
-  "${FILL_CACHE_GB:+FILL_CACHE_GB=$FILL_CACHE_GB }ROUNDS=$rounds SYSTEMS=\"$systems\" WORKLOADS=\"$workloads\" SECONDS_EACH=$seconds CLIENT_WARM_SECONDS=$client_warm WARM_SECONDS=$warm bench/compare.sh"
-say "wrote $out"
+"$java" -Xmx1g -XX:+UseG1GC -cp "$classpath" io.holdfast.bench.peer.Comparison "$@" systems="$systems" clients="$clients" \
+  workloads="$workloads" rounds="$rounds" seconds="$seconds" warm="$warm" results="$results" 2> "$work/compare.log" ||
+  { tail -n 30 "$work/compare.log" >&2; exit 1; }
+"$java" -cp "$classpath" io.holdfast.bench.peer.ComparisonTable "$results" "$out" \
+  "SYSTEMS=\"$systems\" CLIENTS=\"$clients\" WORKLOADS=\"$workloads\" ROUNDS=$rounds SECONDS_EACH=$seconds WARM_SECONDS=$warm bench/compare.sh"
+say "wrote compare.md and compare.svg to $out"

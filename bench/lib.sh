@@ -5,8 +5,6 @@ root=$(dirname "$here")
 work=${BENCH_WORK:-$here/target/work}
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 kafka=$work/kafka
-# Where Kafka's clients find the nodes of up_holdfast.
-kafka_ports=127.0.0.1:23092,127.0.0.1:23102,127.0.0.1:23112
 
 # BENCH_CLASSPATH names the classes of the loads and their libraries, if they are built already.
 build() {
@@ -33,16 +31,31 @@ up() {
 }
 
 # For scripts that run other systems in turn: up_SYSTEM sets pids and servers, down_SYSTEM stops the system.
-up_holdfast() {
-  rm -rf "$work/holdfast"
-  holdfast up --dir "$work/holdfast" --port 21400 > "$work/up.log" 2>&1
-  pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
-  servers=127.0.0.1:21400,127.0.0.1:21410,127.0.0.1:21420
+# Holdfast also sets kafka_ports, for Kafka's clients. A cluster of each engine can run at the same time.
+up_holdfast() { up_nodes holdfast 21400; }
+down_holdfast() { down_nodes holdfast; }
+
+up_shared() {
+  HOLDFAST_PARTITIONS_ENGINE=shared
+  export HOLDFAST_PARTITIONS_ENGINE
+  up_nodes shared 21500
+  unset HOLDFAST_PARTITIONS_ENGINE
 }
 
-down_holdfast() {
-  holdfast down --dir "$work/holdfast" > /dev/null 2>&1 || true
-  rm -rf "$work/holdfast"/node-?/data
+down_shared() { down_nodes shared; }
+
+# up_nodes FOLDER PORT
+up_nodes() {
+  rm -rf "${work:?}/$1"
+  holdfast up --dir "$work/$1" --port "$2" > "$work/up.log" 2>&1
+  pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
+  servers=127.0.0.1:$2,127.0.0.1:$(($2 + 10)),127.0.0.1:$(($2 + 20))
+  kafka_ports=127.0.0.1:$(($2 + 1692)),127.0.0.1:$(($2 + 1702)),127.0.0.1:$(($2 + 1712))
+}
+
+down_nodes() {
+  holdfast down --dir "$work/$1" > /dev/null 2>&1 || true
+  rm -rf "$work/$1"/node-?/data
 }
 
 fetch_kafka() {
@@ -92,32 +105,22 @@ down_kafka() {
   rm -rf "$kafka"/node?/data
 }
 
-up_shared() {
-  HOLDFAST_PARTITIONS_ENGINE=shared
-  export HOLDFAST_PARTITIONS_ENGINE
-  up_holdfast
-  unset HOLDFAST_PARTITIONS_ENGINE
-}
-
-down_shared() { down_holdfast; }
-
-# start_system ratis|shared|kafka|flushing: starts it for Kafka's clients. Sets system, servers, pids, and flush for its topics.
+# start_system ratis|shared|kafka: starts it. Sets system, pids, servers for Kafka's clients, and own_servers for Holdfast's.
 start_system() {
   system=$1
-  flush=false
   case $system in
-    ratis) up_holdfast; servers=$kafka_ports ;;
-    shared) up_shared; servers=$kafka_ports ;;
-    kafka) up_kafka ;;
-    flushing) up_kafka; flush=true ;;
+    ratis) up_holdfast; own_servers=$servers servers=$kafka_ports ;;
+    shared) up_shared; own_servers=$servers servers=$kafka_ports ;;
+    kafka) up_kafka; own_servers= ;;
     *) echo "there is no system $system" >&2; exit 2 ;;
   esac
 }
 
 stop_system() {
   case $system in
-    ratis | shared) down_holdfast ;;
-    kafka | flushing) down_kafka ;;
+    ratis) down_holdfast ;;
+    shared) down_shared ;;
+    kafka) down_kafka ;;
   esac
   system=none
 }

@@ -69,8 +69,8 @@ on_both() {
 write_and_read() {
   batch=65536
   [ "$client" != kafka ] || batch=1 # the load changes the partition after each record, and the client keeps its own batch size
-  on_both "$1" load=produce topic="round$round" partitions=16 defaults=true batch=$batch rate="$rate" warm="$client_warm" seconds="$3"
-  on_both "$2" load=consume topic="round$round" partitions=16 defaults=true warm="$client_warm" delete=true
+  on_both "$1" load=produce topic="round$round" partitions=16 batch=$batch rate="$rate" warm="$client_warm" seconds="$3"
+  on_both "$2" load=consume topic="round$round" partitions=16 warm="$client_warm" delete=true
 }
 
 rm -rf "$results"

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class KafkaTarget implements Target {
     private final String servers;
     private final Map<String, String> topicSettings;
-    private final boolean defaults;
+    private final Map<String, String> producerSettings;
 
     /**
      * @param topicSettings for new topics: {@code flush.messages=1} makes Kafka flush before it acknowledges
-     * @param defaults whether the clients keep their default settings, whatever the shape of a load says
+     * @param producerSettings all other settings of the clients keep their defaults, whatever the shape of a load says
      */
-    KafkaTarget(String servers, Map<String, String> topicSettings, boolean defaults) {
-        this.defaults = defaults;
+    KafkaTarget(String servers, Map<String, String> topicSettings, Map<String, String> producerSettings) {
+        this.producerSettings = producerSettings;
         this.servers = servers;
         this.topicSettings = topicSettings;
     }
@@ -66,13 +66,7 @@ final class KafkaTarget implements Target {
     @Override
     public Sink produce(LoadShape shape) {
         Properties properties = properties();
-        if (!defaults) {
-            properties.put("acks", "all");
-            properties.put("batch.size", shape.batchBytes());
-            properties.put("linger.ms", shape.linger().toMillis());
-            properties.put("compression.type", shape.compression());
-            properties.put("buffer.memory", Math.max(32L << 20, 2 * shape.windowBytes()));
-        }
+        properties.putAll(producerSettings);
         KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
         return new Sink() {
@@ -97,13 +91,8 @@ final class KafkaTarget implements Target {
 
     @Override
     public Source consume(String topic, boolean fromStart) {
-        Properties properties = properties();
-        if (!defaults) {
-            properties.put("max.poll.records", 5000);
-            properties.put("max.partition.fetch.bytes", 8 << 20);
-        }
         KafkaConsumer<byte[], byte[]> consumer =
-                new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+                new KafkaConsumer<>(properties(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
         List<TopicPartition> all = IntStream.range(
                         0, consumer.partitionsFor(topic).size())
                 .mapToObj(p -> new TopicPartition(topic, p))

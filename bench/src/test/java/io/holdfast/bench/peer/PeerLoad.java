@@ -19,8 +19,8 @@ import java.util.Map;
 
 /**
  * Runs one load on Holdfast, Kafka or RabbitMQ and writes its JSON: what the scripts in bench call. Arguments are KEY=VALUE:
- * system, servers, pids, load, topic, partitions, size, rate, window, batch, linger, warm, seconds, flush, defaults (Kafka's clients keep
- * their default settings), delete (the topic, afterwards), out.
+ * system, servers, pids, load, topic, partitions, size, rate, window, batch, linger, warm, seconds, delete (the topic, afterwards), out.
+ * Kafka's clients keep their default settings.
  */
 final class PeerLoad {
     /** Of a queue's consumer. */
@@ -46,10 +46,7 @@ final class PeerLoad {
         boolean delete = Boolean.parseBoolean(given.getOrDefault("delete", "false"));
         LoadResult result;
         if (given.get("system").equals("kafka")) {
-            boolean flush = Boolean.parseBoolean(given.getOrDefault("flush", "false"));
-            boolean defaults = Boolean.parseBoolean(given.getOrDefault("defaults", "false"));
-            try (Target target =
-                    new KafkaTarget(given.get("servers"), flush ? Map.of("flush.messages", "1") : Map.of(), defaults)) {
+            try (Target target = new KafkaTarget(given.get("servers"), Map.of(), Map.of())) {
                 result = run(given.get("load"), shape, target, costs, delete);
             }
         } else if (given.get("system").equals("rabbitmq")) {

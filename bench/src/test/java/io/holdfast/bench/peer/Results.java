@@ -18,7 +18,7 @@ import java.util.stream.DoubleStream;
 /** Reads the files that loads have written. Their names are WORKLOAD-SYSTEM-ROUND.json. */
 final class Results {
     private static final Pattern NAME = Pattern.compile("(\\w+)-(\\w+)-(\\d+)\\.json");
-    private static final Set<String> UNCOUNTED = Set.of("warm", "fill");
+    private static final Set<String> UNCOUNTED = Set.of("warm");
 
     private Results() {}
 

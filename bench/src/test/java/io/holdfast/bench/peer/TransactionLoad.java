@@ -73,7 +73,7 @@ final class TransactionLoad {
         List<Workload> workloads = Arrays.stream(given.get("workloads").trim().split(" +"))
                 .map(Workload::parse)
                 .toList();
-        try (KafkaTarget target = new KafkaTarget(servers, Map.of(), true)) {
+        try (KafkaTarget target = new KafkaTarget(servers, Map.of(), Map.of())) {
             for (int partitions :
                     new TreeSet<>(workloads.stream().map(Workload::partitions).toList())) {
                 target.createTopic(topic(partitions), partitions, 3);

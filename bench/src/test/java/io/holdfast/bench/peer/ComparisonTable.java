@@ -1,0 +1,124 @@
+package io.holdfast.bench.peer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.DoubleStream;
+import java.util.stream.StreamSupport;
+
+/** Writes the tables and the plot of bench/compare.sh. Arguments: folder of the results, folder to write to, command. */
+final class ComparisonTable {
+    static final List<Map.Entry<String, String>> SYSTEMS = List.of(
+            Map.entry("ratis", "Ratis"),
+            Map.entry("shared", "shared engine"),
+            Map.entry("kafka", "Kafka, no flush"),
+            Map.entry("flushing", "Kafka, flushing"));
+
+    private static final String RATE = "/megabytesPerSecond";
+    private static final String CPU = "/costs/serverCpuMs";
+
+    private final Map<String, Map<String, List<JsonNode>>> results;
+    private final StringBuilder text = new StringBuilder();
+
+    private ComparisonTable(Map<String, Map<String, List<JsonNode>>> results) {
+        this.results = results;
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        var results = Results.read(Path.of(arguments[0]));
+        String text = new ComparisonTable(results).write(arguments[2]);
+        Files.writeString(Path.of(arguments[1], "compare.md"), text);
+        System.out.print(text);
+        ComparisonPlot.write(results, Path.of(arguments[1], "compare.svg"));
+    }
+
+    private String write(String command) {
+        text.append("# Holdfast beside Kafka\n\n    ")
+                .append(command)
+                .append("\n\nThree nodes and the client share ")
+                .append(Runtime.getRuntime().availableProcessors())
+                .append(" processors. Values are medians, with the range over the rounds in brackets.\n")
+                .append("In parentheses is the processor time of the three servers in ms per MB.\n");
+        for (String client : List.of("kafka", "holdfast")) {
+            heading(client.equals("kafka") ? "Kafka's client" : "Holdfast's client");
+            for (Workload workload : Workload.values()) {
+                String name = workload.id() + "_" + client;
+                if (workload.rate() == 0) {
+                    row(name, workload.title() + ", MB/s", runs -> figure(runs, RATE) + cost(runs));
+                } else {
+                    row(
+                            name,
+                            workload.title() + ", p50 in ms",
+                            runs -> figure(runs, "/acknowledgement/p50Ms") + cost(runs) + shortfall(runs, workload));
+                    row(name, "the same, p99", runs -> figure(runs, "/acknowledgement/p99Ms"));
+                }
+            }
+        }
+        heading("A new cluster and a new client of Kafka write to 16 partitions");
+        row("first", "first minute, MB/s", runs -> figure(runs, RATE) + cost(runs));
+        row("first", "seconds 30 to 40, MB/s", runs -> number(afterHalfAMinute(runs.get(0))));
+        return text.toString();
+    }
+
+    private void heading(String title) {
+        text.append("\n## ").append(title).append("\n\n| load |");
+        SYSTEMS.forEach(system -> text.append(' ').append(system.getValue()).append(" |"));
+        text.append("\n|---|").append("---|".repeat(SYSTEMS.size())).append('\n');
+    }
+
+    private void row(String name, String title, Function<List<JsonNode>, String> cell) {
+        Map<String, List<JsonNode>> systems = results.get(name);
+        if (systems == null) {
+            return;
+        }
+        text.append("| ").append(title).append(" |");
+        for (var system : SYSTEMS) {
+            List<JsonNode> runs = systems.get(system.getKey());
+            text.append(' ')
+                    .append(runs == null ? "" : cell.apply(runs) + failures(runs))
+                    .append(" |");
+        }
+        text.append('\n');
+    }
+
+    private static String figure(List<JsonNode> runs, String pointer) {
+        var range = values(runs, pointer).summaryStatistics();
+        return number(Results.median(runs, pointer))
+                + (runs.size() == 1 ? "" : " [" + number(range.getMin()) + " to " + number(range.getMax()) + "]");
+    }
+
+    private static String cost(List<JsonNode> runs) {
+        return " (" + number(Results.median(runs, CPU)) + ")";
+    }
+
+    private static String shortfall(List<JsonNode> runs, Workload workload) {
+        double share = Results.median(runs, "/recordsPerSecond") / workload.rate();
+        return share > 0.9 ? "" : ", at " + Math.round(100 * share) + " % of the rate";
+    }
+
+    private static String failures(List<JsonNode> runs) {
+        long failed = (long) values(runs, "/failed").sum();
+        return failed == 0 ? "" : ", " + failed + " records failed";
+    }
+
+    private static double afterHalfAMinute(JsonNode run) {
+        List<JsonNode> seconds = StreamSupport.stream(run.get("intervals").spliterator(), false)
+                .filter(second -> second.get("atSeconds").asDouble() > 30
+                        && second.get("atSeconds").asDouble() <= 40)
+                .toList();
+        return values(seconds, RATE).average().orElse(0);
+    }
+
+    private static DoubleStream values(List<JsonNode> nodes, String pointer) {
+        return nodes.stream().mapToDouble(node -> node.at(pointer).asDouble());
+    }
+
+    private static String number(double value) {
+        return String.format(Locale.ROOT, value < 20 ? "%.1f" : "%,.0f", value);
+    }
+}
