@@ -83,8 +83,7 @@ final class Comparison {
                     continue; // these run the code that other loads have warmed
                 }
                 LoadResult result = measure(cell, time);
-                System.out.println(round + " " + cell.name() + ": "
-                        + String.join("; ", result.summary()));
+                System.out.println(round + " " + cell.name() + ": " + String.join("; ", result.summary()));
                 if (round > 0) {
                     Files.writeString(
                             Path.of(given.get("results"), cell.name() + "-" + round + ".json"), result.toJson());
@@ -113,7 +112,8 @@ final class Comparison {
         String servers = given.get(cell.cluster() + "." + cell.client());
         if (cell.isKafkaClient()) {
             Map<String, String> topic = cell.isFlushing() ? Map.of("flush.messages", "1") : Map.of();
-            return measure(cell, time, new KafkaTarget(servers, topic, cell.workload().kafkaProducerSettings()));
+            return measure(
+                    cell, time, new KafkaTarget(servers, topic, cell.workload().kafkaProducerSettings()));
         }
         try (HoldfastClient client = HoldfastClient.connect(servers)) {
             return measure(cell, time, new HoldfastTarget(client, null));
@@ -150,8 +150,9 @@ final class Comparison {
             if (step.records() == 0) {
                 throw new IllegalStateException(cell.system() + " takes no records: " + step.failures());
             }
-            megabytes += step.megabytesPerSecond() * shape.warmUp().plus(FILL_STEP).toSeconds()
-                    + 32; // what the client's memory holds is written after the measured time
+            megabytes +=
+                    step.megabytesPerSecond() * shape.warmUp().plus(FILL_STEP).toSeconds()
+                            + 32; // what the client's memory holds is written after the measured time
         }
     }
 
