@@ -81,7 +81,10 @@ public final class Node implements Closeable {
         Future<?> announcements =
                 base.threads.timer.scheduleWithFixedDelay(search::announce, 0, ANNOUNCE_MS, TimeUnit.MILLISECONDS);
         ClusterFormation.Outcome formation = search.run();
-        ClusterState state = new ClusterState(formation.formation().getClusterId(), config.nodeId());
+        ClusterState state = new ClusterState(
+                formation.formation().getClusterId(),
+                config.nodeId(),
+                formation.formation().getPartitionEngine());
         state.setLoading(true);
         base.server.belongTo(state.clusterId());
         base.greetings.onOtherCluster(

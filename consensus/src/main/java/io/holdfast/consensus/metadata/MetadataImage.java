@@ -104,6 +104,10 @@ public final class MetadataImage {
         return section(Users.class);
     }
 
+    public Engines engines() {
+        return section(Engines.class);
+    }
+
     public ClusterEvents events() {
         return section(ClusterEvents.class);
     }
@@ -125,6 +129,18 @@ public final class MetadataImage {
     /** The topic with this id; null if it does not exist any more. */
     public @Nullable TopicRow topic(long topicId) {
         return section(Topics.class).byId().get(topicId);
+    }
+
+    /** Null if there is no such partition. */
+    public @Nullable PartitionAssignment partition(long topicId, int partition) {
+        TopicRow topic = topic(topicId);
+        return topic == null || partition < 0 || partition >= topic.getAssignmentsCount()
+                ? null
+                : topic.getAssignments(partition);
+    }
+
+    public @Nullable PartitionAssignment partition(GroupId group) {
+        return partition(group.topicId(), group.partition());
     }
 
     /** The same object while the topics do not change. Below feature level 2, no subject has a home. */

@@ -19,6 +19,7 @@ final class MetadataSections {
             new Registration<>(QueueGroups.class, QueueGroups.EMPTY, QueueGroups::of, QueueGroupCommands::apply),
             new Registration<>(Producers.class, Producers.EMPTY, Producers::of, ProducerCommands::apply),
             new Registration<>(Users.class, Users.EMPTY, Users::of, UserCommands::apply),
+            new Registration<>(Engines.class, Engines.EMPTY, Engines::of, EngineCommands::apply),
             new Registration<>(ClusterEvents.class, ClusterEvents.EMPTY, ClusterEvents::of, ClusterEvents::apply));
 
     private MetadataSections() {}

@@ -187,6 +187,7 @@ final class NodeCommands {
                 && (before.getReplicaNodesList().contains(node)
                         || before.getLeavingNodesList().contains(node)));
         after.setUnconfirmedChange(context.index())
+                .clearHandOver() // a hand-over needs members that do not change
                 .clearLeavingNodes()
                 .addAllLeavingNodes(leaving)
                 .clearArrivingNodes()

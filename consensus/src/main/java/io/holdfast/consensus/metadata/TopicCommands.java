@@ -52,6 +52,7 @@ final class TopicCommands {
                 .setConfig(command.getConfig())
                 .addAllAssignments(command.getAssignmentsList().stream()
                         .map(image.clusterNodes()::withFounders)
+                        .map(image.engines()::onTarget)
                         .toList())
                 .setSplitVersion(hasKeys ? context.index() : 0)
                 .setVersion(context.index())

@@ -105,7 +105,8 @@ public final class TopicSplits {
             }
         }
         command.getAssignmentsList()
-                .forEach(added -> grown.addAssignments(image.clusterNodes().withFounders(added)));
+                .forEach(added -> grown.addAssignments(
+                        image.engines().onTarget(image.clusterNodes().withFounders(added))));
         context.reply().setTopic(grown);
         context.events()
                 .add("topic " + topic.getName() + " gets " + command.getAssignmentsCount() + " more partitions, "

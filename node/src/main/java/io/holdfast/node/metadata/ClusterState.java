@@ -7,6 +7,7 @@ import io.holdfast.consensus.partition.NewRecords;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicPartition;
@@ -32,6 +33,7 @@ public final class ClusterState {
 
     private final String clusterId;
     private final int nodeId;
+    private final PartitionEngine formedWith;
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private final Map<GroupId, Integer> leaders = new ConcurrentHashMap<>();
     private final Map<GroupId, PartitionReplica> replicas = new ConcurrentHashMap<>();
@@ -48,7 +50,13 @@ public final class ClusterState {
     private final AtomicLong version = new AtomicLong(1);
     private final CopyOnWriteArrayList<Runnable> watchers = new CopyOnWriteArrayList<>();
 
+    /** The state of a node whose cluster was formed with Ratis. */
     public ClusterState(String clusterId, int nodeId) {
+        this(clusterId, nodeId, PartitionEngine.PARTITION_ENGINE_RATIS);
+    }
+
+    public ClusterState(String clusterId, int nodeId, PartitionEngine formedWith) {
+        this.formedWith = formedWith;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.damaged = new DamagedReplicas(nodeId, group -> {
@@ -63,6 +71,16 @@ public final class ClusterState {
 
     public int nodeId() {
         return nodeId;
+    }
+
+    /** The engine of the partitions for which the metadata name none. */
+    public PartitionEngine formedWith() {
+        return formedWith;
+    }
+
+    /** The engine on which all partitions shall run. */
+    public PartitionEngine targetEngine() {
+        return image.engines().targetOr(formedWith);
     }
 
     public MetadataImage image() {
