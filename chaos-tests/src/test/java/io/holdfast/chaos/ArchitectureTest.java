@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String GATEWAYS = "io.holdfast.node.gateway.";
 
-    /** What a gateway sees of Holdfast besides its own classes: packages, and single classes that have no access to the node. */
+    /** What a gateway sees of Holdfast besides its own classes: packages, and single classes that check each request or have no access to the node. */
     private static final Set<String> SEEN_BY_GATEWAYS = Set.of(
             "io.holdfast.v1",
             "io.holdfast.record",
@@ -42,10 +42,12 @@ class ArchitectureTest {
             "io.holdfast.consensus.FutureFailures",
             "io.holdfast.consensus.Refusal",
             "io.holdfast.consensus.Timer",
+            "io.holdfast.consensus.WakeUps",
             "io.holdfast.consensus.metadata.FeatureLevel",
             "io.holdfast.node.live.Backlog",
             "io.holdfast.node.live.LiveMessage",
             "io.holdfast.node.live.LiveReceiver",
+            "io.holdfast.node.log.BatchWriter",
             "io.holdfast.node.log.RecordConversion",
             "io.holdfast.node.peer.GrpcFutures",
             "io.holdfast.node.pubsub.Follower",

@@ -9,10 +9,12 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.Producer;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.Record;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -210,6 +212,21 @@ class KafkaTopicSettingsIT extends KafkaCluster {
             });
         }
         assertThat(read).containsExactly("CreateTime 9", "CreateTime 5", "LogAppendTime " + stampedMs);
+    }
+
+    @Test
+    void shouldTellTheOffsetOfARecordWithAMessageId() throws Exception {
+        create("with-ids", 1, Map.of());
+        client.topics().update("with-ids", config -> config.dedupWindow(Duration.ofMinutes(5)));
+        List<Long> offsets = new ArrayList<>();
+        try (KafkaProducer<String, String> kafka = producer(Map.of("linger.ms", "0"))) {
+            for (String id : List.of("a", "b", "c", "b")) {
+                ProducerRecord<String, String> record = new ProducerRecord<>("with-ids", "v");
+                record.headers().add(HeaderNames.MESSAGE_ID, id.getBytes(UTF_8));
+                offsets.add(kafka.send(record).get().offset());
+            }
+        }
+        assertThat(offsets).containsExactly(0L, 1L, 2L, 1L);
     }
 
     @Test

@@ -29,6 +29,10 @@ public final class RateLimit {
         }
     }
 
+    public boolean isSet() {
+        return perSecond != 0;
+    }
+
     /** Takes an amount and returns null. If the limit is exceeded, takes nothing and returns the time to wait before asking again. */
     @Nullable
     public Duration take(int amount, long nowNanos) {

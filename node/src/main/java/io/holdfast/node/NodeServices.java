@@ -96,7 +96,7 @@ final class NodeServices {
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
-        GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router);
+        GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router, log.writer());
         Logins logins = security.logins();
         gateways = steps.started(
                 "gateways",

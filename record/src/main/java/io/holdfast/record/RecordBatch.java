@@ -78,6 +78,13 @@ public final class RecordBatch {
         return buffer.getInt(buffer.position() + LENGTH_AT) + LENGTH_OVERHEAD;
     }
 
+    /** Whether the buffer has one batch and nothing else, and its header names no compression. */
+    public static boolean isOneUncompressed(ByteBuffer buffer) {
+        return buffer.remaining() >= HEADER_BYTES
+                && sizeAt(buffer) == buffer.remaining()
+                && (buffer.getShort(buffer.position() + ATTRIBUTES_AT) & Compression.CODE_MASK) == 0;
+    }
+
     public int sizeInBytes() {
         return bytes.remaining();
     }

@@ -55,6 +55,9 @@ public final class AppendLimits {
 
     /** Reverses {@link #pay} once all parts of a batch are refused, now or later. Otherwise retries would use up the rate. */
     public void giveBackIfRefused(int bytes, List<? extends CompletableFuture<?>> parts) {
+        if (!rate.isSet()) {
+            return;
+        }
         AtomicInteger left = new AtomicInteger(parts.size());
         parts.forEach(part -> part.whenComplete((ok, failure) -> {
             if (failure != null

@@ -99,7 +99,7 @@ public final class ReplicaWrites {
         if (isLeader && replica.group().isLeader()) {
             return result;
         } // otherwise the replica is closed, or has closed meanwhile
-        activator.activate(replica).whenComplete((ok, failure) -> {
+        activate().whenComplete((ok, failure) -> {
             if (failure instanceof Refusal refusal) {
                 entries.refuseWaiting(refusal);
             } else if (failure != null || !replica.group().isLeader()) {
@@ -107,6 +107,20 @@ public final class ReplicaWrites {
             }
         });
         return result;
+    }
+
+    /** Never throws: the caller of an append that waits must keep its bytes until it has the result. */
+    private CompletableFuture<Void> activate() {
+        try {
+            return activator.activate(replica);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Whether an append that begins now waits for no disk and no other node before the call returns. */
+    public boolean appendsWithoutBlocking() {
+        return entries.onlyQueues() && replica.isSettled() && replica.group().isLeader();
     }
 
     /** Makes new appends wait. Returns false, and changes nothing, if appends are in flight. */

@@ -22,11 +22,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotent producers of a partition: the next sequence that each must send, and the offsets of its last batches. Replicated state:
- * only the apply thread changes it, and checkpoints store it. Not thread-safe.
+ * only the apply thread changes it, and checkpoints store it. Only {@link #nextSequence} is thread-safe.
  *
  * <p>It differs from Kafka in two points. If the first records of a batch are already stored, the remaining ones are appended, so that
  * clients may divide their records into other batches when they retry. An unknown producer must start at sequence 0, unless its
@@ -68,6 +69,7 @@ public final class ProducerTable implements ReplicatedTable {
         }
     }
 
+    /** {@code epoch} and {@code nextSequence} change together, under the lock of this object. */
     private static final class State {
         int epoch;
         /** Who sent the first batch; 0 if not known. Nobody else can continue the producer, or fence it. */
@@ -81,7 +83,7 @@ public final class ProducerTable implements ReplicatedTable {
         final Deque<ProducerBatch> recent = new ArrayDeque<>();
     }
 
-    private final Map<Long, State> states = new HashMap<>();
+    private final Map<Long, State> states = new ConcurrentHashMap<>();
     /** Producers that changed since the last checkpoint. */
     private final Set<Long> dirty = new HashSet<>();
 
@@ -142,11 +144,13 @@ public final class ProducerTable implements ReplicatedTable {
         State state = states.computeIfAbsent(producerId, id -> new State());
         if (epoch != state.epoch || state.recent.isEmpty()) {
             state.resumedAt = firstSequence;
-            state.epoch = epoch;
             state.recent.clear();
         }
         state.user = state.user == 0 ? user : state.user;
-        state.nextSequence = firstSequence + count;
+        synchronized (state) {
+            state.epoch = epoch;
+            state.nextSequence = firstSequence + count;
+        }
         state.lastMs = nowMs;
         dirty.add(producerId);
         ProducerBatch.Builder batch = ProducerBatch.newBuilder()
@@ -256,7 +260,12 @@ public final class ProducerTable implements ReplicatedTable {
     /** 0 if the producer is not known in this epoch. */
     long nextSequence(long producerId, int epoch) {
         State state = states.get(producerId);
-        return state == null || state.epoch != epoch ? 0 : state.nextSequence;
+        if (state == null) {
+            return 0;
+        }
+        synchronized (state) {
+            return state.epoch == epoch ? state.nextSequence : 0;
+        }
     }
 
     private static ProducerTable load(ComponentRows rows) throws IOException {

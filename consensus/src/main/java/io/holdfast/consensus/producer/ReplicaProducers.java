@@ -32,10 +32,12 @@ public final class ReplicaProducers implements ReplicaComponent {
 
     /**
      * The sequence that this replica expects from a producer now; 0 if it does not know the producer in this epoch. Batches that were
-     * acknowledged a moment ago may not count yet.
+     * acknowledged a moment ago may not count yet. An open replica does not wait for the entry that is being applied.
      */
     public long nextSequence(long producerId, int epoch) {
-        return replica.ask(ProducerTable.TYPE, table -> table.nextSequence(producerId, epoch));
+        return replica.isOpen()
+                ? replica.number(ProducerTable.TYPE, table -> table.nextSequence(producerId, epoch))
+                : replica.ask(ProducerTable.TYPE, table -> table.nextSequence(producerId, epoch));
     }
 
     /** Removes producers that were idle for too long, and the longest idle ones above the cap. Does nothing unless this replica leads. */

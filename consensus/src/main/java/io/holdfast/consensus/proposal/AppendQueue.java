@@ -65,8 +65,8 @@ final class AppendQueue {
         }
         bytesWaiting += bytes;
         CompletableFuture<AppendResult> all = add(parts.get(0), entryBytes);
-        for (BatchAppend part : parts.subList(1, parts.size())) {
-            all = all.thenCombine(add(part, 0), AppendResult::then);
+        for (int i = 1; i < parts.size(); i++) {
+            all = all.thenCombine(add(parts.get(i), 0), AppendResult::then);
         }
         return all;
     }

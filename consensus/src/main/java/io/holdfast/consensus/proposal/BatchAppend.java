@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A verified batch that is to be stored.
  *
- * @param bytes the batch as the client sent it; must not change until the batch is applied
+ * @param bytes the batch as the client sent it; must never change, unless it is {@linkplain Terms#withLentBytes lent}
  * @param sequence producer and sequence number; null for a producer that is not idempotent
  */
 public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms terms) {
@@ -49,6 +49,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private long user;
         private boolean isAdmitted;
         private boolean hasSmallWindow;
+        private boolean areBytesLent;
         private @Nullable SchedulePosition from;
         private boolean isPaid;
         private boolean skipsLive;
@@ -66,6 +67,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.user = user;
             copy.isAdmitted = isAdmitted;
             copy.hasSmallWindow = hasSmallWindow;
+            copy.areBytesLent = areBytesLent;
             copy.from = from;
             copy.isPaid = isPaid;
             copy.skipsLive = skipsLive;
@@ -134,6 +136,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.hasSmallWindow = isSmall);
         }
 
+        /** The caller uses the memory of the batch again when the append has completed, so the entry must not refer to it. */
+        public Terms withLentBytes() {
+            return with(copy -> copy.areBytesLent = true);
+        }
+
         /** Whether live subscribers do not get the records from the log. Needs feature level 2. */
         public Terms withSkipLive(boolean skips) {
             return with(copy -> copy.skipsLive = skips);
@@ -161,6 +168,10 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
 
         public boolean hasSmallWindow() {
             return hasSmallWindow;
+        }
+
+        boolean areBytesLent() {
+            return areBytesLent;
         }
 
         public boolean isPaid() {

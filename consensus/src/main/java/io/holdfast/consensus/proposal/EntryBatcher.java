@@ -10,10 +10,12 @@ import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.proposal.AppendQueue.Pending;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.internal.v1.PartitionReply;
+import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,10 +95,19 @@ public final class EntryBatcher implements EntryProposer {
     /** Appends the parts of a batch with one entry, so that all of them are stored or none, and nothing comes between them. */
     public CompletableFuture<AppendResult> append(List<BatchAppend> parts) {
         CompletableFuture<AppendResult> result = appends.offer(parts);
-        if (!result.isCompletedExceptionally()) {
-            proposeAppends();
+        try {
+            if (!result.isCompletedExceptionally()) {
+                proposeAppends();
+            }
+        } catch (RejectedExecutionException e) { // the caller must not take its bytes back while they wait
+            refuseWaiting(Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try another node: this one stops"));
         }
         return result;
+    }
+
+    /** Whether an append only queues its entry for another thread. Otherwise the caller may have to write it. */
+    public boolean onlyQueues() {
+        return encoder.keepsAll();
     }
 
     /** Makes appends wait from now on. */
@@ -216,7 +227,11 @@ public final class EntryBatcher implements EntryProposer {
     }
 
     private static boolean areSmall(List<Pending> batches) {
-        return batches.stream().mapToInt(Pending::entryBytes).sum() <= LARGE_ENTRY_BYTES;
+        int bytes = 0;
+        for (Pending batch : batches) {
+            bytes += batch.entryBytes();
+        }
+        return bytes <= LARGE_ENTRY_BYTES;
     }
 
     private List<Pending> takeAppends(int bytesMax) {
@@ -295,8 +310,11 @@ public final class EntryBatcher implements EntryProposer {
 
     private CompletableFuture<PartitionReply> propose(List<Pending> batches, List<Proposal> commands) {
         try {
-            return raft.propose(
-                    encoder.encode(batches.stream().map(Pending::append).toList(), commands));
+            List<BatchAppend> appends = new ArrayList<>(batches.size());
+            for (Pending batch : batches) {
+                appends.add(batch.append());
+            }
+            return raft.propose(encoder.encode(appends, commands));
         } catch (RuntimeException | Error e) {
             // The callers must receive the failure, also if threads or memory are short.
             return CompletableFuture.failedFuture(e);

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.proposal;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.component.Proposal;
 import io.holdfast.consensus.raft.NewEntry;
@@ -9,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the entries of a partition. The bytes of small batches are written to the Raft log as well as to the segment, which costs less
@@ -39,16 +41,32 @@ public final class EntryEncoder {
         this.doneNanos = nanos.getAsLong() - PATIENCE_NANOS;
     }
 
-    /** Encodes an entry with appends and with commands that are applied after them. Either list may be empty. */
+    /** Whether the entries go to a log that all partitions share. */
+    boolean keepsAll() {
+        return keepsAll;
+    }
+
+    /**
+     * Encodes an entry with appends and with commands that are applied after them. Either list may be empty. The bytes of a batch are
+     * copied at most once.
+     */
     NewEntry encode(List<BatchAppend> appends, List<Proposal> commands) {
         PartitionCommand.Builder command = PartitionCommand.newBuilder().setNowMs(clockMs.getAsLong());
-        commands.forEach(one -> command.addComponents(one.command()));
+        for (Proposal one : commands) {
+            command.addComponents(one.command());
+        }
         if (appends.isEmpty()) {
-            return new NewEntry(ByteBuffer.wrap(command.build().toByteArray()), null);
+            return entry(command, null);
         }
         AppendCommand.Builder append = AppendCommand.newBuilder();
-        appends.forEach(one -> append.addBatches(one.header()));
-        return encode(command, append, payload(appends));
+        int bytes = 0;
+        for (BatchAppend one : appends) {
+            append.addBatches(one.header());
+            bytes += one.payloadBytes();
+        }
+        return isKept(bytes)
+                ? entry(command.setAppend(append.setPayload(joined(appends))), NewEntry.IN_COMMAND)
+                : entry(command.setAppend(append), bytes == 0 ? null : payload(appends, bytes));
     }
 
     /** Encodes an entry that appends batches, whose bytes are the payload. */
@@ -58,13 +76,18 @@ public final class EntryEncoder {
             append.setPayload(UnsafeByteOperations.unsafeWrap(payload));
             beside = NewEntry.IN_COMMAND;
         }
-        return new NewEntry(ByteBuffer.wrap(command.setAppend(append).build().toByteArray()), beside);
+        return entry(command.setAppend(append), beside);
     }
 
-    private synchronized boolean isKept(int bytes) {
-        if (keepsAll) {
-            return bytes > 0;
-        }
+    private static NewEntry entry(PartitionCommand.Builder command, @Nullable ByteBuffer payload) {
+        return new NewEntry(ByteBuffer.wrap(command.build().toByteArray()), payload);
+    }
+
+    private boolean isKept(int bytes) {
+        return keepsAll ? bytes > 0 : isSmallAndSlow(bytes);
+    }
+
+    private synchronized boolean isSmallAndSlow(int bytes) {
         long now = nanos.getAsLong();
         boolean isSlow = doneNanos - now <= 0;
         long from = Math.max(doneNanos - now, -PATIENCE_NANOS);
@@ -73,11 +96,21 @@ public final class EntryEncoder {
         return bytes > 0 && bytes <= KEPT_BYTES_MAX && isSlow;
     }
 
-    private static ByteBuffer payload(List<BatchAppend> appends) {
-        int bytes = appends.stream().mapToInt(BatchAppend::payloadBytes).sum();
-        ByteBuffer first = appends.get(0).bytes().duplicate();
-        if (appends.size() == 1 && bytes == first.remaining()) {
-            return first;
+    /** Refers to the batches without copying them. */
+    private static ByteString joined(List<BatchAppend> appends) {
+        ByteString all = ByteString.EMPTY;
+        for (BatchAppend one : appends) {
+            if (one.payloadBytes() > 0) {
+                all = all.concat(UnsafeByteOperations.unsafeWrap(one.bytes()));
+            }
+        }
+        return all;
+    }
+
+    private static ByteBuffer payload(List<BatchAppend> appends, int bytes) {
+        BatchAppend first = appends.get(0);
+        if (appends.size() == 1 && !first.terms().areBytesLent()) {
+            return first.bytes().duplicate();
         }
         ByteBuffer all = ByteBuffer.allocate(bytes);
         for (BatchAppend one : appends) {

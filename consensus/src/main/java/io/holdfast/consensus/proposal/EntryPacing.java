@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class EntryPacing {
     static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    private static final IntSupplier NO_LIMIT = () -> Integer.MAX_VALUE;
+    /** Without a limit nothing is counted, so that the partitions share no lock. */
+    private static final Permit UNCOUNTED = new Permit(0);
+
     private final IntSupplier entriesMax;
     private final SharedEntries sharedEntries;
     private final LongSupplier nanos;
@@ -62,8 +66,7 @@ public final class EntryPacing {
 
     /** Lets every entry go at once, because the entries of all partitions share their flushes and messages anyway. */
     public static EntryPacing unlimited(Timer timer) {
-        return new EntryPacing(
-                () -> Integer.MAX_VALUE, new SharedEntries(1, () -> false, System::nanoTime), System::nanoTime, timer);
+        return new EntryPacing(NO_LIMIT, new SharedEntries(1, () -> false, System::nanoTime), System::nanoTime, timer);
     }
 
     /** For one partition, with the clock of this pacing. */
@@ -89,7 +92,12 @@ public final class EntryPacing {
     }
 
     /** Returns a permit if there is one. Otherwise returns null and later runs {@code turn} once, when the caller should try again. */
-    synchronized @Nullable Permit tryAcquire(Runnable turn) {
+    @Nullable
+    Permit tryAcquire(Runnable turn) {
+        return entriesMax == NO_LIMIT ? UNCOUNTED : tryAcquireCounted(turn);
+    }
+
+    private synchronized @Nullable Permit tryAcquireCounted(Runnable turn) {
         if (!hasRoom()) {
             waiting.add(turn);
             setTimer();
@@ -102,6 +110,9 @@ public final class EntryPacing {
 
     /** Returns the permit of a completed entry, and runs the next waiting callback on this thread. */
     void release(Permit permit) {
+        if (permit == UNCOUNTED) {
+            return;
+        }
         Runnable next;
         synchronized (this) {
             inFlight.remove(permit);

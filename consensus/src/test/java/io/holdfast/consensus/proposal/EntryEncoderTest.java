@@ -12,8 +12,11 @@ import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which bytes go into the Raft log, and which only into the segment. */
 class EntryEncoderTest {
@@ -36,6 +39,20 @@ class EntryEncoderTest {
                 .isEqualTo(bytes(first).concat(bytes(second)));
         assertThat(command(entry).getAppend().getBatchesCount()).isEqualTo(3);
         assertThat(command(entry).getNowMs()).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, EntryEncoder.KEPT_BYTES_MAX})
+    void shouldNotReferToLentBytes(int characters) throws Exception {
+        ByteString sent = bytes(batch("x".repeat(characters), Terms.NONE));
+        ByteBuffer lent =
+                ByteBuffer.allocateDirect(sent.size()).put(sent.toByteArray()).flip();
+
+        NewEntry entry = encoder.encode(List.of(new BatchAppend(lent, null, Terms.NONE.withLentBytes())), List.of());
+        lent.put(0, new byte[sent.size()]);
+
+        assertThat(command(entry).getAppend().getPayload().concat(ByteString.copyFrom(entry.payload())))
+                .isEqualTo(sent);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.holdfast.node.gateway;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.WakeUps;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
@@ -14,6 +14,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,11 +35,17 @@ public final class GatewayConnection {
     private final Channel channel;
     private final ConnectionLogin login;
     private final UserRates rates;
-    private final Executor inOrder;
+    private final OrderedTasks inOrder;
     private final IncomingFrames frames;
     private final Protocol protocol;
     /** Completes when the last request may begin. */
     private volatile CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
+
+    /** Requests that {@link #admit} has got, and that have neither started nor failed. */
+    private final AtomicInteger unstarted = new AtomicInteger();
+
+    private final AtomicBoolean isSendDue = new AtomicBoolean();
+    private final Runnable sendSoon = this::sendSoon;
 
     // On the event loop.
     private final Deque<ClientRequest> unanswered = new ArrayDeque<>();
@@ -50,6 +60,11 @@ public final class GatewayConnection {
          * @return 0 if more bytes are needed
          */
         int frameBytes(ByteBuf head);
+
+        /** Whether {@link #receive} takes so little time for this frame that it may run on the event loop. On the event loop. */
+        default boolean mayBeQuick(ByteBuf frame) {
+            return false;
+        }
 
         /** Takes the next request, on {@link GatewayConnection#inOrder}. Must not block. */
         void receive(ClientRequest request);
@@ -82,7 +97,7 @@ public final class GatewayConnection {
         this.channel = socket.channel();
         this.login = new ConnectionLogin(socket, logins);
         this.rates = rates;
-        this.inOrder = MoreExecutors.newSequentialExecutor(executor);
+        this.inOrder = new OrderedTasks(executor);
         Events events = new Events();
         this.frames = new IncomingFrames(channel, memory, events);
         this.protocol = gateway.connected(this);
@@ -117,20 +132,34 @@ public final class GatewayConnection {
      * Applies the limits of the user to a whole request, for protocols in which one request makes many calls. Starts the request after the
      * earlier ones, when the limits permit it. Both this method and {@code start} run on {@link #inOrder}.
      *
+     * @param isQuick whether {@code start} may run on the event loop
      * @throws Refusal if the client has not logged in
      */
-    public void admit(ClientRequest request, Usage usage, Runnable start) {
+    public void admit(ClientRequest request, Usage usage, BooleanSupplier isQuick, Runnable start) {
         login.check();
         RequestContext waiting = usage.outlivesConnection ? context().until(new CompletableFuture<>()) : context();
-        admitted = admitted.thenCompose(ok -> rates.admit(waiting, usage.publishedBytes, usage.consumes))
-                .handle((ok, failure) -> {
-                    if (failure == null) {
-                        inOrder.execute(start);
-                    } else {
-                        request.response().completeExceptionally(failure);
-                    }
-                    return null;
+        CompletableFuture<Void> permit =
+                admitted.thenCompose(ok -> rates.admit(waiting, usage.publishedBytes, usage.consumes));
+        if (unstarted.get() == 0
+                && permit.isDone()
+                && !permit.isCompletedExceptionally()
+                && (!channel.eventLoop().inEventLoop() || isQuick.getAsBoolean())) {
+            start.run();
+            return;
+        }
+        unstarted.incrementAndGet();
+        admitted = permit.handle((ok, failure) -> {
+            if (failure == null) {
+                inOrder.execute(() -> {
+                    unstarted.decrementAndGet();
+                    start.run();
                 });
+            } else {
+                unstarted.decrementAndGet();
+                request.response().completeExceptionally(failure);
+            }
+            return null;
+        });
         if (!admitted.isDone()) {
             readIfPossible();
             admitted.whenComplete((ok, failure) -> readIfPossible());
@@ -157,6 +186,20 @@ public final class GatewayConnection {
             request.response().completeExceptionally(e);
         } finally {
             request.bytes().release();
+        }
+    }
+
+    /** One task of the event loop sends all responses that are ready by then. */
+    private void sendSoon() {
+        if (isSendDue.compareAndSet(false, true)) {
+            try {
+                channel.eventLoop().execute(() -> {
+                    isSendDue.set(false);
+                    send();
+                });
+            } catch (RejectedExecutionException e) {
+                LOG.debug("the port has closed, and with it the connection", e);
+            }
         }
     }
 
@@ -223,10 +266,13 @@ public final class GatewayConnection {
                     bytes, bytes.readableBytes(), new CompletableFuture<>(), new CompletableFuture<>());
             unanswered.add(request);
             unansweredBytes += request.size();
-            inOrder.execute(() -> run(request));
+            Runnable task = () -> run(request);
+            if (!protocol.mayBeQuick(bytes) || !inOrder.runIfIdle(task)) {
+                inOrder.execute(task);
+            }
             request.response().whenComplete((response, failure) -> {
                 held.end();
-                channel.eventLoop().execute(GatewayConnection.this::send);
+                WakeUps.wake(sendSoon);
             });
         }
 

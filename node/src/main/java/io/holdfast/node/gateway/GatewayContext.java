@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.log.BatchWriter;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.router.Router;
@@ -23,9 +24,14 @@ public final class GatewayContext {
     private final GatewayUsers users;
     private final GatewaySettings settings;
     private final Router router;
+    private final BatchWriter batches;
 
     public GatewayContext(
-            NodeContext node, GatewayOperations operations, ConsumerGroupServices consumerGroups, Router router) {
+            NodeContext node,
+            GatewayOperations operations,
+            ConsumerGroupServices consumerGroups,
+            Router router,
+            BatchWriter batches) {
         this.node = node;
         this.operations = operations;
         this.catalog = new Catalog(node);
@@ -36,6 +42,7 @@ public final class GatewayContext {
         this.users = new GatewayUsers(node);
         this.settings = new GatewaySettings(node);
         this.router = router;
+        this.batches = batches;
     }
 
     /** The calls of the API. */
@@ -51,6 +58,11 @@ public final class GatewayContext {
     /** The partitions that this node leads. */
     public LedPartitions partitions() {
         return partitions;
+    }
+
+    /** Appends batches to the partitions that this node leads. */
+    public BatchWriter batches() {
+        return batches;
     }
 
     /** The members of consumer groups. */

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A port for the clients of one protocol. Listens from its construction until it is closed, with threads of its own. */
 public final class GatewayPort implements Closeable {
-    private static final int THREADS = 2;
+    /** They also run quick requests, so their number grows with the machine. */
+    private static final int THREADS =
+            Math.max(2, Math.min(16, Runtime.getRuntime().availableProcessors() / 2));
 
     private final EventLoopGroup loops;
     private final AtomicInteger connections = new AtomicInteger();

@@ -64,11 +64,6 @@ public final class GatewayStream<Q, R> {
         enqueue(() -> waiting.add(request));
     }
 
-    /** Passes a message on without waiting to be asked. For a stream that never uses {@link #send}; one thread at a time. */
-    void sendAtOnce(Q request) {
-        operation.receive(request);
-    }
-
     /** Tells the operation, after the messages that wait, that no more come. It still answers them. */
     public void halfClose() {
         enqueue(() -> endsAfterWaiting = true);

@@ -148,9 +148,4 @@ public final class LedPartitions {
                     return one.getOffset();
                 });
     }
-
-    /** For the batches of one connection. */
-    public BatchTargets newTargets() {
-        return new BatchTargets(state, access);
-    }
 }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Validates batches and passes them to the local replica. Invalid requests are refused here, before they reach Raft. Any thread. */
@@ -91,6 +92,8 @@ public final class AppendValidator {
     private CompletableFuture<AppendResult> store(
             GroupId group, List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {
         long started = System.nanoTime();
+        int records = sum(parts, RecordBatch::recordCount);
+        int size = sum(parts, RecordBatch::sizeInBytes);
         CompletableFuture<AppendResult> result;
         try {
             PartitionReplica replica = leader(group);
@@ -105,8 +108,6 @@ public final class AppendValidator {
         } catch (Refusal e) {
             result = CompletableFuture.failedFuture(e);
         }
-        int records = parts.stream().mapToInt(RecordBatch::recordCount).sum();
-        int size = parts.stream().mapToInt(RecordBatch::sizeInBytes).sum();
         result.whenComplete((stored, failure) -> {
             if (failure == null) {
                 metrics.appendRecords.mark(records);
@@ -117,6 +118,14 @@ public final class AppendValidator {
             }
         });
         return result;
+    }
+
+    private static int sum(List<RecordBatch> parts, ToIntFunction<RecordBatch> amount) {
+        int sum = 0;
+        for (RecordBatch part : parts) {
+            sum += amount.applyAsInt(part);
+        }
+        return sum;
     }
 
     private List<BatchAppend> appends(List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {

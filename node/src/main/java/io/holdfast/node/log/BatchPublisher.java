@@ -123,7 +123,7 @@ final class BatchPublisher {
             Terms terms,
             boolean scheduled) {
         Long expectedOffset = terms.expectedOffset();
-        long windowMs = Durations.toMillis(config(group).getDedupWindow());
+        long windowMs = dedupWindowMs(config(group));
         if (!parts.contains(batch)) {
             if (scheduled || expectedOffset != null || (windowMs > 0 && hasIds(parts))) {
                 throw BatchCheck.tooLarge(
@@ -160,6 +160,11 @@ final class BatchPublisher {
         }
         taken.whenComplete((ok, failure) -> answered.complete(null));
         return taken;
+    }
+
+    /** 0 if the topic does not check message ids. */
+    static long dedupWindowMs(TopicConfig topic) {
+        return topic.hasDedupWindow() ? Durations.toMillis(topic.getDedupWindow()) : 0;
     }
 
     private TopicConfig config(GroupId group) {

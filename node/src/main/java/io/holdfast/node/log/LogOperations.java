@@ -48,7 +48,7 @@ public final class LogOperations {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final NodeContext node;
-    private final TransactionalBatches publisher;
+    private final BatchWriter writer;
     private final RecordPublisher records;
     private final Reads reads;
     private final LastValueReads lastValues;
@@ -58,7 +58,8 @@ public final class LogOperations {
     LogOperations(NodeContext node, AppendValidator appends, Reads reads, TransactionGate transactions) {
         this.node = node;
         this.intact = new IntactReplicas(node);
-        this.publisher = new TransactionalBatches(node.state(), appends, transactions);
+        TransactionalBatches publisher = new TransactionalBatches(node.state(), appends, transactions);
+        this.writer = new BatchWriter(node.state(), node.access(), publisher);
         this.records = new RecordPublisher(node, appends, publisher);
         this.reads = reads;
         this.lastValues = new LastValueReads(node, reads);
@@ -85,6 +86,10 @@ public final class LogOperations {
         return records.publish(context, request);
     }
 
+    BatchWriter writer() {
+        return writer;
+    }
+
     CompletableFuture<Long> newProducerId() {
         return producerIds.open("").thenApply(ProducerIds.Producer::id);
     }
@@ -93,7 +98,7 @@ public final class LogOperations {
         return (context, to) -> new PublishStreamCall<>(
                 messages,
                 to,
-                new StreamedBatches(context, node, publisher)::publish,
+                new StreamedBatches(context, node.headers(), writer)::publish,
                 Timer.of(node.timer()),
                 node.metrics().publishStreams);
     }

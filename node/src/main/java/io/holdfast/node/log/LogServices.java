@@ -30,6 +30,10 @@ public final class LogServices {
         return appends;
     }
 
+    public BatchWriter writer() {
+        return operations.writer();
+    }
+
     public Reads reads() {
         return reads;
     }

@@ -2,38 +2,30 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
-import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.BatchStored;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
-import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TopicPartition;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Stores the batches of one stream, and checks the permission for each. One thread at a time; results complete on any thread. */
+/** Translates the batches of one gRPC stream for the {@link BatchWriter}. One thread at a time; results complete on any thread. */
 final class StreamedBatches {
     private final RequestContext context;
-    private final NodeContext node;
-    private final TransactionalBatches publisher;
-    private final ProducerAccess producers;
+    private final Headers headers;
+    private final BatchWriter writer;
 
-    StreamedBatches(RequestContext context, NodeContext node, TransactionalBatches publisher) {
+    StreamedBatches(RequestContext context, Headers headers, BatchWriter writer) {
         this.context = context;
-        this.node = node;
-        this.publisher = publisher;
-        this.producers = new ProducerAccess(node.access());
+        this.headers = headers;
+        this.writer = writer;
     }
 
     /** Completes when the batch is stored or refused; never exceptionally. */
@@ -52,27 +44,16 @@ final class StreamedBatches {
 
     private CompletableFuture<BatchStored> store(PublishStreamRequest request) {
         TopicPartition partition = request.getPartition();
-        node.access().check(context, "Publish", Need.topic(Action.ACTION_PUBLISH, partition.getTopic()));
-        GroupId group = node.state().group(partition);
-        if (request.hasKeysVersion()) {
-            TopicKeys.checkChosenByRange(node.state().topic(partition.getTopic(), group.topicId()));
-        }
-        ByteBuffer batch = request.getBatch().asReadOnlyByteBuffer();
-        Sequence sequence = request.hasSequence() ? request.getSequence() : null;
-        Terms terms = Terms.NONE
-                .withUser(producers.check(context, sequence))
-                .withAdmitted(context.isCounted())
-                .withSmallWindow(context.hasSmallWindow())
-                .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
-                .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
-        return publisher
-                .take(
-                        context,
-                        request.hasTransaction() ? request.getTransaction() : null,
+        BatchWriter.Permitted topic = writer.permitted(context, partition.getTopic(), partition.getTopicId());
+        GroupId group = topic.group(partition.getPartition());
+        Terms terms =
+                request.hasExpectedOffset() ? Terms.NONE.withExpectedOffset(request.getExpectedOffset()) : Terms.NONE;
+        return topic.take(
                         group,
-                        batch,
-                        sequence,
-                        terms,
+                        request.getBatch().asReadOnlyByteBuffer(),
+                        request.hasSequence() ? request.getSequence() : null,
+                        request.hasTransaction() ? request.getTransaction() : null,
+                        request.hasKeysVersion() ? terms.withKeysVersion(request.getKeysVersion()) : terms,
                         request.getScheduled())
                 .thenApply(taken -> stored(group, taken.checkedWhole()));
     }
@@ -80,9 +61,8 @@ final class StreamedBatches {
     private BatchStored stored(GroupId group, BatchPublisher.Taken taken) {
         AppendResult last = taken.last();
         BatchStored.Builder stored = BatchStored.newBuilder()
-                .setHeader(node.headers()
-                        .header()
-                        .setSessionToken(Headers.token(ByteString.EMPTY, group, last.highWatermark())))
+                .setHeader(
+                        headers.header().setSessionToken(Headers.token(ByteString.EMPTY, group, last.highWatermark())))
                 .setAppendTime(Headers.timestamp(last.appendTimeMs()));
         Long timestampMs = taken.timestampMs();
         if (timestampMs != null) {

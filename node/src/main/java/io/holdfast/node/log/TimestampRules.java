@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /** Applies the settings of a topic for the timestamps of new records: replaces them, or checks their bounds. Any thread. */
-public final class TimestampRules {
+final class TimestampRules {
     /** Key of the refused timestamp in the metadata of a refusal. */
-    public static final String REFUSED = "timestamp_ms";
+    static final String REFUSED = "timestamp_ms";
 
     /** Kafka's clients send this for a record without a timestamp. */
     private static final long NONE = -1;

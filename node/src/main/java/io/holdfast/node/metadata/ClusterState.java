@@ -417,7 +417,8 @@ public final class ClusterState {
                         + ")");
     }
 
-    private GroupId group(TopicRow row, int partition) {
+    /** @throws Refusal if the topic has no such partition */
+    public GroupId group(TopicRow row, int partition) {
         if (partition < 0 || partition >= row.getAssignmentsCount()) {
             checkLoaded();
             throw Refusal.of(

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
  * @param isCounted whether a gateway has applied the limits of the user and of its memory to the whole request, of which this is a part
  * @param cancelled completes if the caller stops waiting before it has its response
  * @param audited permissions for which the audit log already has this request as permitted
- * @param hasSmallWindow whether the caller has only a few requests in flight. Its large batches then wait briefly to share a Raft entry
  */
 public record RequestContext(
         Caller caller,
@@ -26,8 +25,7 @@ public record RequestContext(
         boolean isForwarded,
         boolean isCounted,
         CompletableFuture<Void> cancelled,
-        List<Need> audited,
-        boolean hasSmallWindow) {
+        List<Need> audited) {
 
     /** Used if a caller sets no deadline. */
     public static final Duration DEADLINE_DEFAULT = Duration.ofMinutes(1);
@@ -43,7 +41,7 @@ public record RequestContext(
             boolean isForwarded,
             boolean isCounted,
             CompletableFuture<Void> cancelled) {
-        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of(), false);
+        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of());
     }
 
     /** The context of a request that a node makes on its own behalf. */
@@ -63,32 +61,18 @@ public record RequestContext(
 
     /** The same context for a part of the work that can end earlier, such as a stream that is closed. */
     public RequestContext until(CompletableFuture<Void> end) {
-        return new RequestContext(
-                caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited, hasSmallWindow);
+        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited);
     }
 
     /** The same context with another deadline, which begins now. For one request of a stream. */
     public RequestContext withDeadline(Duration left) {
         return new RequestContext(
-                caller,
-                from,
-                System.nanoTime() + left.toNanos(),
-                isForwarded,
-                isCounted,
-                cancelled,
-                audited,
-                hasSmallWindow);
+                caller, from, System.nanoTime() + left.toNanos(), isForwarded, isCounted, cancelled, audited);
     }
 
     /** The same context for the further steps of a request that is in the audit log, so that they add no second line. */
     public RequestContext auditedFor(List<Need> needs) {
-        return new RequestContext(
-                caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs, hasSmallWindow);
-    }
-
-    /** The same context for a producer whose protocol permits only a few unanswered requests. */
-    public RequestContext withSmallWindow() {
-        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, audited, true);
+        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs);
     }
 
     /**

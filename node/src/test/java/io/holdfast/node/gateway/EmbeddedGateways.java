@@ -19,6 +19,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -52,6 +53,7 @@ public final class EmbeddedGateways {
                 new NodeContext(null, state, null, access, null, null, null, null, threads, threads),
                 operations,
                 null,
+                null,
                 null);
     }
 
@@ -66,7 +68,7 @@ public final class EmbeddedGateways {
         NodeContext node = new NodeContext(
                 config, state, null, access, null, null, new NodeMetrics(registry), null, Runnable::run, timer);
         router = new Router(node, new LiveBus(config.live(), registry), guard.rates(), null);
-        return new GatewayContext(node, new GatewayOperations(guard), null, router);
+        return new GatewayContext(node, new GatewayOperations(guard), null, router, null);
     }
 
     /** For the node's timer. Each channel has a clock of its own. */
@@ -81,13 +83,17 @@ public final class EmbeddedGateways {
     }
 
     public GatewayConnection connect(EmbeddedChannel channel, RequestGateway gateway) {
+        return connect(channel, gateway, Runnable::run);
+    }
+
+    public GatewayConnection connect(EmbeddedChannel channel, RequestGateway gateway, Executor pool) {
         GatewayConnection connection = new GatewayConnection(
                 new ClientSocket(channel, users, memory),
                 gateway,
                 logins,
                 guard.rates(),
                 new ArrivalMemory(memory, Timer.of(timer)),
-                Runnable::run);
+                pool);
         channel.pipeline().fireChannelActive();
         return connection;
     }

@@ -172,6 +172,5 @@ class GatewayConnectionTest implements GatewayConnection.Protocol {
     void shouldLeaveTheLimitsToTheOperationsUnlessItHasAppliedThem() {
         assertThat(connection.context().isCounted()).isFalse();
         assertThat(connection.admittedContext().isCounted()).isTrue();
-        assertThat(connection.admittedContext().hasSmallWindow()).isFalse();
     }
 }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Kafka's side of a client's connection. {@link RequestOrder} decides when each request begins. */
 final class KafkaConnection implements GatewayConnection.Protocol {
     private static final int SOFTWARE_CHARACTERS_MAX = 100;
+    /** The largest request of a producer with default settings. */
+    private static final int QUICK_BYTES_MAX = 1 << 20;
 
     private static final Set<KafkaApi> BEFORE_LOGIN =
             EnumSet.of(KafkaApi.API_VERSIONS, KafkaApi.SASL_HANDSHAKE, KafkaApi.SASL_AUTHENTICATE);
@@ -85,6 +87,14 @@ final class KafkaConnection implements GatewayConnection.Protocol {
     }
 
     @Override
+    public boolean mayBeQuick(ByteBuf frame) {
+        return frame.readableBytes() >= Short.BYTES
+                && frame.readableBytes() <= QUICK_BYTES_MAX
+                && frame.getShort(frame.readerIndex()) == KafkaApi.PRODUCE.key
+                && !sasl.expectsBareMessage();
+    }
+
+    @Override
     public void receive(ClientRequest frame) {
         if (sasl.expectsBareMessage()) {
             frame.response().complete(sasl.authenticateBare(ByteBufUtil.getBytes(frame.bytes())));
@@ -97,12 +107,21 @@ final class KafkaConnection implements GatewayConnection.Protocol {
             run(request, frame);
             return;
         }
-        // Producers repeat their records after a connection has closed, except with acks=0.
-        boolean outlivesConnection = request.body() instanceof ProduceRequestData records && records.acks() == 0;
+        if (request.body() instanceof ProduceRequestData records) {
+            ByteBuf lent = frame.bytes().retain();
+            frame.response().whenComplete((response, failure) -> lent.release());
+            // Producers repeat their records after a connection has closed, except with acks=0.
+            connection.admit(
+                    frame,
+                    new GatewayConnection.Usage(frame.size(), false, records.acks() == 0),
+                    () -> produce.isQuick(context(), records),
+                    () -> run(request, frame));
+            return;
+        }
         connection.admit(
                 frame,
-                new GatewayConnection.Usage(
-                        api == KafkaApi.PRODUCE ? frame.size() : 0, api.consumes(), outlivesConnection),
+                new GatewayConnection.Usage(0, api.consumes(), false),
+                () -> false,
                 () -> order.begin(api, frame.response(), frame.sent(), () -> run(request, frame)));
     }
 
@@ -147,7 +166,6 @@ final class KafkaConnection implements GatewayConnection.Protocol {
 
     @Override
     public void closed() {
-        produce.close();
         synchronized (this) {
             if (shares != null) {
                 shares.close();

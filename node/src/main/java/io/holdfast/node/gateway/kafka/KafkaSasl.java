@@ -34,7 +34,7 @@ final class KafkaSasl {
     /** Null unless SCRAM waits for the client's last message. */
     private @Nullable ScramExchange exchange;
     /** After a handshake of version 0, the messages of the login come without Kafka's headers. */
-    private boolean expectsBareMessage;
+    private volatile boolean expectsBareMessage;
     /** Of the user that the first message of SCRAM names. */
     private Logins.@Nullable StoredPassword password;
 

@@ -1,25 +1,20 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import com.google.protobuf.UnsafeByteOperations;
-import io.holdfast.node.gateway.BatchStream;
-import io.holdfast.node.gateway.BatchTargets;
+import io.holdfast.consensus.WakeUps;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.GatewayContext;
-import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.request.Headers;
+import io.holdfast.node.log.BatchWriter;
+import io.holdfast.node.log.BatchWriter.Outcome;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
-import io.holdfast.v1.BatchStored;
 import io.holdfast.v1.ItemError;
-import io.holdfast.v1.PublishStreamRequest;
-import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.Sequence;
-import io.holdfast.v1.TopicPartition;
+import io.holdfast.v1.TransactionRef;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -31,151 +26,176 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the batches of one connection, through a {@link BatchStream}. Whatever {@code acks} says, an answer means that a majority
- * has flushed the batch. Called by one thread at a time; answers come on others.
+ * Translates the batches of one connection for the {@link BatchWriter}. Whatever {@code acks} says, an answer means that a majority has
+ * flushed the batch. Called by one thread at a time; answers come on others.
  */
 public final class KafkaProduce {
     /** Of one request. Each needs far more memory than the smallest one has bytes. */
     private static final int BATCHES_MAX = 1 << 15;
+    /** A request with more would keep the other connections of its thread waiting. */
+    private static final int QUICK_BATCHES_MAX = 1 << 10;
 
     private static final short INVALID_TIMESTAMP = 32;
 
-    private final GatewayOperations operations;
-    private final KafkaSequences sequences;
+    private final BatchWriter writer;
     private final PipelinedBatches pipelined;
-    private @Nullable BatchStream stream;
-    /** How many more batches the current request may have. */
-    private int batchesLeft;
-
-    /** Of the current request. */
-    private @Nullable RequestContext context;
 
     public KafkaProduce(GatewayContext gateway) {
-        BatchTargets targets = gateway.partitions().newTargets();
-        this.operations = gateway.operations();
-        this.sequences = new KafkaSequences(
-                (partition, producerId, epoch) -> targets.nextSequence(context(), partition, producerId, epoch));
-        this.pipelined = PipelinedBatches.of(
-                gateway.catalog(), partition -> targets.hasOneReplica(context(), partition.getTopic()));
+        this.writer = gateway.batches();
+        this.pipelined = new PipelinedBatches(() -> gateway.catalog().supports(FeatureLevel.SECOND));
     }
 
-    private RequestContext context() {
-        return Objects.requireNonNull(context);
+    /** Whether {@link #produce} would neither block nor take long. */
+    public boolean isQuick(RequestContext context, ProduceRequestData request) {
+        if (request.transactionalId() != null) {
+            return false;
+        }
+        int batches = 0;
+        for (TopicProduceData topic : request.topicData()) {
+            batches += topic.partitionData().size();
+            if (batches > QUICK_BATCHES_MAX || topic.partitionData().isEmpty()) {
+                return false;
+            }
+            BatchWriter.QuickCheck check = writer.quickCheck(context, topic.name());
+            for (PartitionProduceData partition : topic.partitionData()) {
+                if (!(partition.records() instanceof MemoryRecords records)
+                        || !check.isQuick(partition.index(), records.buffer())) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
-    /** Completes with null if the client wants no answer. */
+    /**
+     * Completes with null if the client wants no answer. It does not complete, even with a failure, while the node still uses the records of
+     * the request.
+     */
     public CompletableFuture<@Nullable ProduceResponseData> produce(
             RequestContext context, ProduceRequestData request, TransactionCall call) {
-        this.context = context;
-        ProduceResponseData response = new ProduceResponseData();
-        List<CompletableFuture<PartitionProduceResponse>> partitions = new ArrayList<>();
-        batchesLeft = BATCHES_MAX;
-        for (TopicProduceData topic : request.topicData()) {
-            TopicProduceResponse answers = new TopicProduceResponse().setName(topic.name());
+        Production production = new Production(context, request, call);
+        WakeUps.together(production::begin);
+        return production.result();
+    }
+
+    /** One request. */
+    private final class Production {
+        private final RequestContext context;
+        private final ProduceRequestData request;
+        private final TransactionCall call;
+        private final ProduceResponseData response = new ProduceResponseData();
+        /** Each completes when a batch has its result in the response. */
+        private final List<CompletableFuture<?>> batches = new ArrayList<>();
+
+        Production(RequestContext context, ProduceRequestData request, TransactionCall call) {
+            this.context = context;
+            this.request = request;
+            this.call = call;
+        }
+
+        void begin() {
+            try {
+                for (TopicProduceData topic : request.topicData()) {
+                    begin(topic);
+                }
+            } catch (RuntimeException | Error e) { // the batches that have begun must end first
+                batches.add(CompletableFuture.failedFuture(e));
+            }
+        }
+
+        private void begin(TopicProduceData data) {
+            TopicProduceResponse answers = new TopicProduceResponse().setName(data.name());
             response.responses().add(answers);
-            for (PartitionProduceData partition : topic.partitionData()) {
-                partitions.add(store(topic.name(), partition, request.transactionalId(), call)
-                        .thenApply(stored -> {
-                            synchronized (answers) {
-                                answers.partitionResponses().add(stored);
-                            }
-                            return stored;
-                        }));
+            BatchWriter.Topic topic = writer.topic(context, data.name());
+            PipelinedBatches.Topic ofRuns = PipelinedBatches.Topic.of(data.name(), topic.hasOneReplica());
+            for (PartitionProduceData partition : data.partitionData()) {
+                PartitionProduceResponse answer = new PartitionProduceResponse()
+                        .setIndex(partition.index())
+                        .setBaseOffset(-1);
+                answers.partitionResponses().add(answer);
+                if (partition.records() instanceof MemoryRecords records) {
+                    store(topic, ofRuns, records.buffer(), answer);
+                }
             }
         }
-        return CompletableFuture.allOf(partitions.toArray(CompletableFuture[]::new))
-                .thenApply(ok -> {
-                    if (request.acks() != 0) {
-                        return response;
-                    }
-                    if (partitions.stream().anyMatch(one -> one.join().errorCode() != KafkaErrors.NONE)) {
-                        throw new IllegalStateException("a batch was not stored, and the client wants no answers");
-                    }
-                    return null;
-                });
-    }
 
-    private CompletableFuture<PartitionProduceResponse> store(
-            String topic, PartitionProduceData partition, @Nullable String transactionalId, TransactionCall call) {
-        PartitionProduceResponse answer =
-                new PartitionProduceResponse().setIndex(partition.index()).setBaseOffset(-1);
-        if (!(partition.records() instanceof MemoryRecords records)) {
-            return CompletableFuture.completedFuture(answer);
-        }
-        TopicPartition target = TopicPartition.newBuilder()
-                .setTopic(topic)
-                .setPartition(partition.index())
-                .build();
-        CompletableFuture<PartitionProduceResponse> result = CompletableFuture.completedFuture(answer);
-        ByteBuffer all = records.buffer().duplicate();
-        while (all.hasRemaining()) {
-            if (batchesLeft == 0) {
-                return result.thenApply(before -> before.setErrorCode(KafkaErrors.INVALID_REQUEST)
-                        .setErrorMessage("send at most " + BATCHES_MAX + " batches in a request"));
+        private void store(
+                BatchWriter.Topic topic,
+                PipelinedBatches.Topic ofRuns,
+                ByteBuffer all,
+                PartitionProduceResponse answer) {
+            CompletableFuture<?> before = null;
+            while (all.hasRemaining() && batches.size() < BATCHES_MAX) {
+                int size = RecordBatch.sizeAt(all);
+                // What is not a batch is refused as one, with the reason.
+                int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
+                ByteBuffer batch = all.slice(all.position(), taken);
+                all.position(all.position() + taken);
+                CompletableFuture<Outcome> outcome = send(topic, ofRuns, answer.index(), batch);
+                before = before == null
+                        ? outcome.thenAccept(own -> add(answer, batch, own))
+                        : outcome.thenAcceptBoth(before, (own, earlier) -> add(answer, batch, own));
+                batches.add(before);
             }
-            batchesLeft--;
-            int size = RecordBatch.sizeAt(all);
-            // What is not a batch is refused as one, with the reason.
-            int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
-            ByteBuffer batch = all.slice(all.position(), taken);
-            all.position(all.position() + taken);
-            result = result.thenCombine(
-                    send(target, batch, transactionalId, call),
-                    (before, next) -> next.hasError()
-                            ? refused(before, batch, next.getError(), transactionalId == null ? null : call)
-                            : add(before, next.getStored()));
+            if (all.hasRemaining()) {
+                Runnable refuse = () -> answer.setErrorCode(KafkaErrors.INVALID_REQUEST)
+                        .setErrorMessage("send at most " + BATCHES_MAX + " batches in a request");
+                if (before == null) {
+                    refuse.run();
+                } else {
+                    batches.add(before.thenRun(refuse));
+                }
+            }
         }
-        return result;
-    }
 
-    private CompletableFuture<PublishStreamResponse> send(
-            TopicPartition target, ByteBuffer batch, @Nullable String transactionalId, TransactionCall call) {
-        PublishStreamRequest.Builder request =
-                PublishStreamRequest.newBuilder().setPartition(target).setBatch(UnsafeByteOperations.unsafeWrap(batch));
-        Sequence sequence = batch.remaining() < RecordBatch.HEADER_BYTES ? null : sequences.of(target, batch);
-        if (sequence != null && transactionalId != null) {
-            request.setTransaction(
-                    call.transaction(transactionalId, sequence.getProducerId(), (short) sequence.getEpoch()));
+        private CompletableFuture<Outcome> send(
+                BatchWriter.Topic topic, PipelinedBatches.Topic ofRuns, int partition, ByteBuffer bytes) {
+            RecordBatch batch = new RecordBatch(bytes);
+            Sequence sequence = bytes.remaining() < RecordBatch.HEADER_BYTES
+                    ? null
+                    : KafkaSequences.of(batch, (producerId, epoch) -> topic.nextSequence(partition, producerId, epoch));
+            if (sequence == null) {
+                return topic.append(partition, bytes, null, null);
+            }
+            String id = request.transactionalId();
+            TransactionRef transaction =
+                    id == null ? null : call.transaction(id, sequence.getProducerId(), (short) sequence.getEpoch());
+            return pipelined.send(
+                    ofRuns,
+                    partition,
+                    sequence,
+                    batch.recordCount(),
+                    place -> topic.append(partition, bytes, place, transaction));
         }
-        return sequence == null
-                ? stream().publish(request)
-                : pipelined.send(
-                        target,
-                        sequence,
-                        new RecordBatch(batch).recordCount(),
-                        place -> stream().publish(request.setSequence(place)));
-    }
 
-    private BatchStream stream() {
-        if (stream == null) {
-            stream = new BatchStream(operations, context().withSmallWindow());
-        }
-        return stream;
-    }
-
-    /** @param call null outside of a transaction */
-    private static PartitionProduceResponse refused(
-            PartitionProduceResponse before, ByteBuffer batch, ItemError error, @Nullable TransactionCall call) {
-        short code = BatchStream.refusesTimestamp(error) ? INVALID_TIMESTAMP : KafkaErrors.ofBatch(error, batch);
-        return before.setErrorCode(call == null ? code : call.code(error, code))
-                .setErrorMessage(error.getMessage())
-                .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch
-    }
-
-    private static PartitionProduceResponse add(PartitionProduceResponse before, BatchStored stored) {
-        return before.baseOffset() >= 0 || before.errorCode() != KafkaErrors.NONE
-                ? before
-                : before.setBaseOffset(
-                                stored.getOffsetUnknown() ? -1 : stored.getFirstOffset() - stored.getAlreadyStored())
-                        .setLogAppendTimeMs(
-                                stored.hasRecordTimestamp() ? Headers.millis(stored.getRecordTimestamp()) : -1)
+        /** The answer for a partition has the offset of its first batch, or the last refusal. */
+        private void add(PartitionProduceResponse answer, ByteBuffer batch, Outcome outcome) {
+            ItemError error = outcome.error();
+            if (error != null) {
+                short code = outcome.refusesTimestamp() ? INVALID_TIMESTAMP : KafkaErrors.ofBatch(error, batch);
+                answer.setErrorCode(request.transactionalId() == null ? code : call.code(error, code))
+                        .setErrorMessage(error.getMessage())
+                        .setLogStartOffset(0); // without it, a producer that was forgotten repeats the same batch
+            } else if (answer.baseOffset() < 0 && answer.errorCode() == KafkaErrors.NONE) {
+                answer.setBaseOffset(outcome.firstOffset())
+                        .setLogAppendTimeMs(outcome.timestampMs())
                         .setLogStartOffset(0);
-    }
+            }
+        }
 
-    /** Ends the stream when all batches have their result. */
-    public void close() {
-        if (stream != null) {
-            stream.close();
+        CompletableFuture<@Nullable ProduceResponseData> result() {
+            return CompletableFuture.allOf(batches.toArray(CompletableFuture[]::new))
+                    .thenApply(ok -> {
+                        if (request.acks() != 0) {
+                            return response;
+                        }
+                        if (response.responses().stream()
+                                .flatMap(topic -> topic.partitionResponses().stream())
+                                .anyMatch(partition -> partition.errorCode() != KafkaErrors.NONE)) {
+                            throw new IllegalStateException("a batch was not stored, and the client wants no answers");
+                        }
+                        return null;
+                    });
         }
     }
 }

@@ -2,8 +2,6 @@ package io.holdfast.node.gateway.kafka.log;
 
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.Sequence;
-import io.holdfast.v1.TopicPartition;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,26 +12,20 @@ import org.jspecify.annotations.Nullable;
 final class KafkaSequences {
     private static final long MODULUS = 1L << 31;
 
-    private final Expectation expectation;
+    private KafkaSequences() {}
 
-    /** What the partitions of this node expect from producers. */
+    /** What a partition expects from producers. */
     interface Expectation {
         /** 0 if the partition does not know the producer in this epoch. */
-        long nextSequence(TopicPartition partition, long producerId, int epoch);
-    }
-
-    KafkaSequences(Expectation expectation) {
-        this.expectation = expectation;
+        long nextSequence(long producerId, int epoch);
     }
 
     /** The place of a batch in its producer's order; null if the producer does not care. */
-    @Nullable
-    Sequence of(TopicPartition partition, ByteBuffer bytes) {
-        RecordBatch batch = new RecordBatch(bytes);
+    static @Nullable Sequence of(RecordBatch batch, Expectation partition) {
         if (batch.producerId() == RecordBatch.NO_PRODUCER) {
             return null;
         }
-        long expected = expectation.nextSequence(partition, batch.producerId(), batch.producerEpoch());
+        long expected = partition.nextSequence(batch.producerId(), batch.producerEpoch());
         return Sequence.newBuilder()
                 .setProducerId(batch.producerId())
                 .setEpoch(batch.producerEpoch())

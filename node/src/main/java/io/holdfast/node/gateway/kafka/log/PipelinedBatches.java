@@ -1,21 +1,18 @@
 package io.holdfast.node.gateway.kafka.log;
 
 import com.google.common.hash.Hashing;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.log.BatchWriter.Outcome;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
-import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.Sequence;
-import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.WriteOutcome;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * The batches that idempotent producers send over one connection without waiting for results. Consecutive batches of a partition are a run.
@@ -34,58 +31,44 @@ final class PipelinedBatches {
     /** Runs that were refused and not repeated. Above this number the connection closes, which ends all runs. */
     static final int REFUSED_MAX = 4096;
 
-    private final Partitions partitions;
+    private final BooleanSupplier resumesProducers;
     private final Map<Key, Run> runs = new ConcurrentHashMap<>();
     private final AtomicInteger refused = new AtomicInteger();
 
-    /** What this node knows about partitions. */
-    interface Partitions {
-        /** Whether they obey {@link Sequence#getMayResume}. */
-        boolean resumeProducers();
-
-        boolean hasOneReplica(TopicPartition partition);
+    /** @param nameHash stands for the name, which a client can make long */
+    record Topic(long nameHash, boolean hasOneReplica) {
+        static Topic of(String name, boolean hasOneReplica) {
+            return new Topic(
+                    Hashing.farmHashFingerprint64().hashUnencodedChars(name).asLong(), hasOneReplica);
+        }
     }
 
-    /** @param topic a hash of its name, which a client can make long */
     private record Key(long topic, int partition, long producerId) {}
 
     /** @param last result of the batch that ends before {@code nextSequence} */
-    private record Run(
-            int epoch, long firstSequence, long nextSequence, CompletableFuture<PublishStreamResponse> last) {}
+    private record Run(int epoch, long firstSequence, long nextSequence, CompletableFuture<Outcome> last) {}
 
-    PipelinedBatches(Partitions partitions) {
-        this.partitions = partitions;
-    }
-
-    static PipelinedBatches of(Catalog catalog, Predicate<TopicPartition> hasOneReplica) {
-        return new PipelinedBatches(new Partitions() {
-            @Override
-            public boolean resumeProducers() {
-                return catalog.supports(FeatureLevel.SECOND);
-            }
-
-            @Override
-            public boolean hasOneReplica(TopicPartition partition) {
-                return hasOneReplica.test(partition);
-            }
-        });
+    /** @param resumesProducers whether partitions obey {@link Sequence#getMayResume} */
+    PipelinedBatches(BooleanSupplier resumesProducers) {
+        this.resumesProducers = resumesProducers;
     }
 
     /**
-     * Passes a batch on, unless its run was refused.
+     * Passes a batch on, unless its run was refused. The result does not complete before that of {@code store}.
      *
      * @param store appends the batch with the sequence that it gets
      * @throws IllegalStateException if the connection must close
      */
-    CompletableFuture<PublishStreamResponse> send(
-            TopicPartition partition,
+    CompletableFuture<Outcome> send(
+            Topic topic,
+            int partition,
             Sequence sequence,
             int records,
-            Function<Sequence, CompletableFuture<PublishStreamResponse>> store) {
+            Function<Sequence, CompletableFuture<Outcome>> store) {
         if (refused.get() > REFUSED_MAX) {
             throw new IllegalStateException("batches for more than " + REFUSED_MAX + " partitions were refused");
         }
-        Key key = new Key(hash(partition.getTopic()), partition.getPartition(), sequence.getProducerId());
+        Key key = new Key(topic.nameHash, partition, sequence.getProducerId());
         long first = sequence.getFirstSequence();
         Run known = runs.get(key);
         Run before = known != null && known.epoch == sequence.getEpoch() ? known : null;
@@ -93,8 +76,8 @@ final class PipelinedBatches {
         if (before != null && before.nextSequence == first) {
             run = new Run(before.epoch, before.firstSequence, first + records, follow(before, sequence, store));
         } else {
-            boolean isFirst = before == null ? partitions.hasOneReplica(partition) : first <= before.firstSequence;
-            Sequence place = sequence.toBuilder().setMayResume(isFirst).build();
+            boolean isFirst = before == null ? topic.hasOneReplica : first <= before.firstSequence;
+            Sequence place = isFirst ? sequence.toBuilder().setMayResume(true).build() : sequence;
             run = new Run(
                     sequence.getEpoch(),
                     first,
@@ -105,68 +88,65 @@ final class PipelinedBatches {
         return run.last;
     }
 
-    private static long hash(String topic) {
-        return Hashing.farmHashFingerprint64().hashUnencodedChars(topic).asLong();
-    }
-
-    private CompletableFuture<PublishStreamResponse> follow(
-            Run run, Sequence sequence, Function<Sequence, CompletableFuture<PublishStreamResponse>> store) {
-        PublishStreamResponse known = run.last.getNow(null);
+    private CompletableFuture<Outcome> follow(
+            Run run, Sequence sequence, Function<Sequence, CompletableFuture<Outcome>> store) {
+        Outcome known = run.last.getNow(null);
         return known != null && isTemporary(known)
                 ? run.last
                 : run.last.thenCombine(store.apply(sequence), this::after);
     }
 
-    private PublishStreamResponse after(PublishStreamResponse before, PublishStreamResponse own) {
-        if (isTemporary(before)) {
-            boolean isNotStored =
-                    own.hasError() && own.getError().getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
-            return isNotStored
+    private Outcome after(Outcome before, Outcome own) {
+        ItemError earlier = before.error();
+        if (earlier != null && KafkaErrors.isTemporary(earlier)) {
+            ItemError error = own.error();
+            return error != null && error.getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
                     ? before
-                    : withError(before.getError().toBuilder().setOutcome(WriteOutcome.WRITE_OUTCOME_UNKNOWN));
+                    : Outcome.refused(earlier.toBuilder()
+                            .setOutcome(WriteOutcome.WRITE_OUTCOME_UNKNOWN)
+                            .build());
         }
-        if (before.hasError() && !isUnknownProducer(before) && isUnknownProducer(own)) {
+        if (earlier != null && !isUnknownProducer(before) && isUnknownProducer(own)) {
             return refusal(
                     ErrorReason.ERROR_REASON_SEQUENCE_GAP, "send the batch before this one first: it was refused");
         }
         return askAgainIfUnknown(own);
     }
 
-    private PublishStreamResponse askAgainIfUnknown(PublishStreamResponse result) {
-        return isUnknownProducer(result) && partitions.resumeProducers()
+    private Outcome askAgainIfUnknown(Outcome result) {
+        return isUnknownProducer(result) && resumesProducers.getAsBoolean()
                 ? refusal(
                         ErrorReason.ERROR_REASON_UNAVAILABLE,
                         "send the batch again, after any earlier ones: the partition does not know the producer")
                 : result;
     }
 
-    private static boolean isTemporary(PublishStreamResponse result) {
-        return result.hasError() && KafkaErrors.isTemporary(result.getError());
+    private static boolean isTemporary(Outcome result) {
+        ItemError error = result.error();
+        return error != null && KafkaErrors.isTemporary(error);
     }
 
-    private static boolean isUnknownProducer(PublishStreamResponse result) {
-        return result.getError().getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER;
+    private static boolean isUnknownProducer(Outcome result) {
+        ItemError error = result.error();
+        return error != null && error.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER;
     }
 
-    private static PublishStreamResponse refusal(ErrorReason reason, String message) {
-        return withError(ItemError.newBuilder()
+    private static Outcome refusal(ErrorReason reason, String message) {
+        return Outcome.refused(ItemError.newBuilder()
                 .setReason(reason)
                 .setOutcome(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED)
-                .setMessage(message));
-    }
-
-    private static PublishStreamResponse withError(ItemError.Builder error) {
-        return PublishStreamResponse.newBuilder().setError(error).build();
+                .setMessage(message)
+                .build());
     }
 
     /** Keeps a run until its last batch is stored, or another batch follows. */
     private void remember(Key key, Run run) {
         Run replaced = runs.put(key, run);
         if (replaced != null) {
-            replaced.last.thenAccept(result -> refused.addAndGet(result.hasError() ? -1 : 0));
+            replaced.last.thenAccept(result -> refused.addAndGet(result.error() != null ? -1 : 0));
         }
         run.last.thenAccept(result -> {
-            if (result.hasError()) {
+            if (result.error() != null) {
                 refused.incrementAndGet();
             } else {
                 runs.remove(key, run);

@@ -24,7 +24,7 @@ public record KafkaRequest(
     private static final short VERSIONS_UNKNOWN = 0;
 
     /**
-     * Reads a request without its length. The result does not refer to the buffer.
+     * Reads a request without its length. Only the records of a produce request refer to the buffer.
      *
      * @throws RuntimeException if the bytes are not a request that the gateway answers
      */
@@ -39,7 +39,7 @@ public record KafkaRequest(
         if (!isKnown && api != KafkaApi.API_VERSIONS) {
             throw new IllegalArgumentException(api + " version " + version + " is not supported");
         }
-        RequestReader in = new RequestReader(bytes);
+        RequestReader in = new RequestReader(bytes, api == KafkaApi.PRODUCE);
         RequestHeaderData header = new RequestHeaderData();
         header.read(in, api.requestHeader(version));
         ApiMessage body = api.newRequest();

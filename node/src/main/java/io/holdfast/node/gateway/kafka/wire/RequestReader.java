@@ -5,18 +5,20 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
  * Reads the fields of one request. Only records may make a request large: other fields become objects of many times their size, so their
- * number and their bytes have limits. The records of each partition are copied, so that a batch which waits for a slow replica does not keep
- * the whole request in memory.
+ * number and their bytes have limits.
  */
 final class RequestReader extends ByteBufferAccessor {
     static final int FIELDS_MAX = 1 << 20;
     static final int FIELD_BYTES_MAX = 16 << 20;
 
+    private final boolean lendsRecords;
     private int fields;
     private long fieldBytes;
 
-    RequestReader(ByteBuffer request) {
+    /** @param lendsRecords whether records refer to the bytes of the request. Otherwise they are copies */
+    RequestReader(ByteBuffer request, boolean lendsRecords) {
         super(request);
+        this.lendsRecords = lendsRecords;
     }
 
     /** Kafka's messages allocate a list for the length that it claims, unless that is above this number. */
@@ -51,7 +53,7 @@ final class RequestReader extends ByteBufferAccessor {
 
     @Override
     public ByteBuffer readByteBuffer(int length) {
-        return ByteBuffer.wrap(super.readArray(length));
+        return lendsRecords ? super.readByteBuffer(length) : ByteBuffer.wrap(super.readArray(length));
     }
 
     private void count(int bytes) {

@@ -2,7 +2,7 @@ package io.holdfast.node.gateway.kafka.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.v1.TopicPartition;
+import io.holdfast.record.RecordBatch;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -11,15 +11,12 @@ import org.junit.jupiter.api.Test;
 class KafkaSequencesTest {
     private static final long MODULUS = 1L << 31;
 
-    private long expected;
-    private final KafkaSequences sequences = new KafkaSequences((partition, producerId, epoch) -> expected);
-
     /** The sequence of a batch with this number in its header. */
     private long meant(long sent, long expectedByThePartition) {
-        expected = expectedByThePartition;
         MemoryRecords batch = MemoryRecords.withIdempotentRecords(
                 Compression.NONE, 7, (short) 0, (int) sent, new SimpleRecord(new byte[1]));
-        return sequences.of(TopicPartition.getDefaultInstance(), batch.buffer()).getFirstSequence();
+        return KafkaSequences.of(new RecordBatch(batch.buffer()), (producerId, epoch) -> expectedByThePartition)
+                .getFirstSequence();
     }
 
     /** Kafka's producers go on at 0 after 2^31 records. */

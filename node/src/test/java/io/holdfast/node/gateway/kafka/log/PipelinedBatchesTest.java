@@ -9,34 +9,22 @@ import static io.holdfast.v1.ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.v1.BatchStored;
+import io.holdfast.node.log.BatchWriter.Outcome;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
-import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.Sequence;
-import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.WriteOutcome;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class PipelinedBatchesTest implements PipelinedBatches.Partitions {
-    private final PipelinedBatches batches = new PipelinedBatches(this);
+class PipelinedBatchesTest {
     private boolean resumes = true;
-
-    @Override
-    public boolean resumeProducers() {
-        return resumes;
-    }
-
-    @Override
-    public boolean hasOneReplica(TopicPartition partition) {
-        return false;
-    }
+    private final PipelinedBatches batches = new PipelinedBatches(() -> resumes);
 
     /** A batch of one record. */
     private final class Sent {
-        final CompletableFuture<PublishStreamResponse> result = new CompletableFuture<>();
-        final CompletableFuture<PublishStreamResponse> answer;
+        final CompletableFuture<Outcome> result = new CompletableFuture<>();
+        final CompletableFuture<Outcome> answer;
         boolean isProposed;
         boolean mayResume;
 
@@ -46,7 +34,8 @@ class PipelinedBatchesTest implements PipelinedBatches.Partitions {
 
         Sent(int partition, long sequence) {
             answer = batches.send(
-                    TopicPartition.newBuilder().setPartition(partition).build(),
+                    PipelinedBatches.Topic.of("topic", false),
+                    partition,
                     Sequence.newBuilder().setFirstSequence(sequence).build(),
                     1,
                     place -> {
@@ -57,23 +46,21 @@ class PipelinedBatchesTest implements PipelinedBatches.Partitions {
         }
 
         Sent refused(ErrorReason reason) {
-            result.complete(PublishStreamResponse.newBuilder()
-                    .setError(
-                            ItemError.newBuilder().setReason(reason).setOutcome(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED))
-                    .build());
+            result.complete(Outcome.refused(ItemError.newBuilder()
+                    .setReason(reason)
+                    .setOutcome(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED)
+                    .build()));
             return this;
         }
 
         Sent stored() {
-            result.complete(PublishStreamResponse.newBuilder()
-                    .setStored(BatchStored.getDefaultInstance())
-                    .build());
+            result.complete(new Outcome(0, -1, null));
             return this;
         }
 
         ErrorReason reason() {
             assertThat(answer).isDone();
-            return answer.join().getError().getReason();
+            return answer.join().error().getReason();
         }
     }
 
@@ -88,8 +75,8 @@ class PipelinedBatchesTest implements PipelinedBatches.Partitions {
         assertThat(later.reason()).isEqualTo(ERROR_REASON_NOT_LEADER);
         assertThat(later.isProposed).isFalse();
         assertThat(new Sent(1, 273).isProposed).as("another partition").isTrue();
-        assertThat(new Sent(270).stored().answer.join().hasStored()).isTrue();
-        assertThat(new Sent(271).stored().answer.join().hasStored()).isTrue();
+        assertThat(new Sent(270).stored().answer.join().error()).isNull();
+        assertThat(new Sent(271).stored().answer.join().error()).isNull();
     }
 
     @Test
@@ -97,7 +84,7 @@ class PipelinedBatchesTest implements PipelinedBatches.Partitions {
         Sent first = new Sent(0);
         Sent second = new Sent(1).stored();
         first.refused(ERROR_REASON_QUOTA_EXCEEDED);
-        assertThat(second.answer.join().getError().getOutcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
+        assertThat(second.answer.join().error().getOutcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
     }
 
     @Test
