@@ -8,7 +8,10 @@ import io.holdfast.consensus.raft.Peer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
@@ -24,14 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection on which another node sends. It passes frames to the loop, and stops reading while too many wait there. Event loop of the
- * connection.
+ * A connection on which another node sends. The thread that accepted it checks the greeting, and the loop reads the rest. Each frame becomes
+ * a task of the loop. The link stops reading while too many wait.
  */
 final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptedLink.class);
     private static final long WAITING_BYTES_MAX = 16 << 20;
     /** The other node sends several frames a second. After this time without any, it has lost the connection. */
     private static final int SILENCE_SECONDS_MAX = 60;
+
+    /** A read takes up to 64 KiB, so a turn takes about as much from a link as it may flush. */
+    private static final int READS_PER_TURN_MAX = 128;
 
     private static final Pattern ADDRESS = Pattern.compile(".+:([0-9]{1,5})");
     private static final int PORT_MAX = 65_535;
@@ -42,6 +48,8 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
     private final AtomicLong waitingBytes = new AtomicLong();
     /** Name of the other node; empty until it has greeted. */
     private String from = "";
+
+    private boolean isRefused;
 
     private AcceptedLink(Peer self, GroupLoop loop, NodeLinks links) {
         this.self = self;
@@ -60,20 +68,21 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
+        if (isRefused) { // frames that arrived together with the bad one
+            return;
+        }
         int kind = frame.readByte();
-        ByteBuffer content = ByteBuffer.allocate(frame.readableBytes());
-        frame.readBytes(content);
-        content.flip();
         if (from.isEmpty()) {
-            greet(kind, content);
+            greet(kind, frame.nioBuffer());
+            moveToLoop(context.channel());
         }
         links.heard(from);
         if (kind == Frames.LEADERSHIPS) {
-            Map<GroupId, Message.Leading> led = Frames.readLeaderships(content);
+            Map<GroupId, Message.Leading> led = Frames.readLeaderships(frame.nioBuffer());
             loop.execute(() -> loop.receiveLeaderships(from, led));
             context.writeAndFlush(context.alloc().buffer(1).writeByte(0));
-        } else if (kind == Frames.MESSAGES && content.hasRemaining()) {
-            receive(context.channel(), content);
+        } else if (kind == Frames.MESSAGES && frame.isReadable()) {
+            receive(context.channel(), frame);
         }
     }
 
@@ -99,10 +108,21 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
         from = sender;
     }
 
-    private void receive(Channel channel, ByteBuffer content) throws IOException {
-        int bytes = content.remaining();
+    private void moveToLoop(Channel channel) {
+        ChannelPipeline pipeline = channel.pipeline();
+        // A frame stays in the buffers of its reads until its entries are copied.
+        pipeline.get(LengthFieldBasedFrameDecoder.class).setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
+        channel.config()
+                .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+                .maxMessagesPerRead(READS_PER_TURN_MAX);
+        pipeline.remove(ReadTimeoutHandler.class); // its timer belongs to this thread
+        links.sockets().adopt(channel, () -> pipeline.addFirst(new ReadTimeoutHandler(SILENCE_SECONDS_MAX)));
+    }
+
+    private void receive(Channel channel, ByteBuf content) throws IOException {
+        int bytes = content.readableBytes();
         List<Addressed> messages = new ArrayList<>();
-        while (content.hasRemaining()) {
+        while (content.isReadable()) {
             messages.add(MessageFormat.read(content));
         }
         if (waitingBytes.addAndGet(bytes) > WAITING_BYTES_MAX) {
@@ -126,6 +146,7 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
                     context.channel().remoteAddress(),
                     isHostile ? "a frame is incomplete" : cause.toString());
         }
+        isRefused = true;
         context.close();
     }
 }

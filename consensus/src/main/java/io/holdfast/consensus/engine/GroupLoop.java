@@ -1,11 +1,13 @@
 package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.engine.member.Written;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.journal.Journal;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -16,25 +18,24 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs all open replicas of a node. Each turn takes what has arrived, sends one message to each other node, and flushes the
- * journal once. Answers that vouch for something on disk leave after the flush. What arrives during a flush is the next turn, so turns grow
- * with the load.
+ * The thread that runs all open replicas of a node. Each turn reads the links, runs the tasks that wait, sends one message to each other
+ * node, and flushes the journal once. Answers that vouch for something on disk leave after the flush. What arrives during a flush is the next
+ * turn, so turns grow with the load.
  *
  * <p>{@link #execute} and {@link #call} are for any thread, everything else for the loop.
  */
@@ -58,11 +59,14 @@ final class GroupLoop implements Closeable {
     private final Consumer<IOException> onDiskFailure;
     private final Executor callers;
     private final ApplyQueue applyQueue;
-    private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
+    private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
+    private final Runnable wakeUp;
     private final Map<GroupId, OpenGroup> groups = new HashMap<>();
     private Map<GroupId, OpenGroup> touched = new LinkedHashMap<>();
     private List<Runnable> afterFlush = new ArrayList<>();
-    private final Thread thread = new Thread(this::run, "partition-loop");
+    /** Netty keeps buffers ready for a thread of this class. */
+    private final Thread thread = new FastThreadLocalThread(this::run, "partition-loop");
+
     private final SplittableRandom random = new SplittableRandom();
     private final Conditions conditions = new Conditions(this::answer);
     private long nowMs = System.nanoTime() / 1_000_000;
@@ -88,7 +92,9 @@ final class GroupLoop implements Closeable {
         this.onDiskFailure = onDiskFailure;
         this.callers = callers;
         this.applyQueue = new ApplyQueue(callers, () -> execute(() -> {}));
+        this.wakeUp = links.sockets()::wake;
         thread.setDaemon(true);
+        links.sockets().belongTo(thread);
     }
 
     void start() {
@@ -102,6 +108,8 @@ final class GroupLoop implements Closeable {
         tasks.add(task);
         if (hasEnded) {
             runRemaining();
+        } else {
+            WakeUps.wake(wakeUp);
         }
     }
 
@@ -131,6 +139,7 @@ final class GroupLoop implements Closeable {
                 result.completeExceptionally(e);
             }
         });
+        wakeUp.run(); // even if this thread collects its wake-ups
         while (true) {
             try {
                 return result.get(100, TimeUnit.MILLISECONDS);
@@ -189,6 +198,13 @@ final class GroupLoop implements Closeable {
     void touch(OpenGroup group) {
         if (groups.get(group.id()) == group) {
             touched.put(group.id(), group);
+        }
+    }
+
+    private void touch(GroupId id) {
+        OpenGroup group = groups.get(id);
+        if (group != null) {
+            touched.put(id, group);
         }
     }
 
@@ -270,7 +286,7 @@ final class GroupLoop implements Closeable {
             LOG.error("the loop of the partitions stops", e);
             fail(new IOException(e.toString(), e));
         } finally {
-            links.all().forEach(NodeLink::close); // this sends what they have held back
+            links.disconnect();
             open = List.copyOf(groups.values());
             groups.clear();
             open.forEach(OpenGroup::stop);
@@ -292,26 +308,26 @@ final class GroupLoop implements Closeable {
             upkeep.run();
         }
         boolean isBusy = !touched.isEmpty() || !afterFlush.isEmpty();
-        Task first = isBusy ? tasks.poll() : waitForTask();
+        links.sockets().poll(isBusy ? 0 : tickAtMs - System.nanoTime() / 1_000_000, tasks::isEmpty);
         nowMs = System.nanoTime() / 1_000_000;
-        int count = 0;
-        for (Task task = first; task != null; task = tasks.poll()) {
-            task.run();
-            if (++count == TASKS_PER_TURN_MAX || journal.unflushedBytes() > BYTES_PER_TURN_MAX) {
-                break;
-            }
-        }
+        links.beginTurn(this::touch);
+        runTasks();
         if (nowMs >= tickAtMs) {
             tick();
         }
         finishTurn();
     }
 
-    private @Nullable Task waitForTask() {
-        try {
-            return tasks.poll(Math.max(0, tickAtMs - System.nanoTime() / 1_000_000), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            return null; // an interrupt must not reach the files of the journal
+    /** Leaves tasks for the next turn if they would delay the flush, or the signs of life. */
+    private void runTasks() throws IOException {
+        int count = 0;
+        for (Task task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+            if (++count == TASKS_PER_TURN_MAX
+                    || journal.unflushedBytes() > BYTES_PER_TURN_MAX
+                    || System.nanoTime() / 1_000_000 - nowMs > TICK_MS) {
+                return;
+            }
         }
     }
 

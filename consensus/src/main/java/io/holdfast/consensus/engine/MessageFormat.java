@@ -5,6 +5,7 @@ import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.raft.GroupId;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -41,13 +42,14 @@ final class MessageFormat {
     /** A message and the group that it belongs to. */
     record Addressed(GroupId group, Message message) {}
 
-    static void write(GroupId group, Message message, ByteBuf to) {
+    static void write(GroupId group, Message message, OutgoingFrame frame) {
+        ByteBuf to = frame.fields();
         to.writeLong(group.uuid().getMostSignificantBits());
         to.writeLong(group.uuid().getLeastSignificantBits());
         if (message instanceof Message.Append m) {
             write(APPEND, m.isProbe(), false, m.term(), m.previousIndex(), m.previousTerm(), m.commit(), to);
             to.writeInt(m.entries().size());
-            m.entries().forEach(entry -> write(entry, to));
+            m.entries().forEach(entry -> write(group, entry, frame));
             return;
         }
         if (message instanceof Message.Appended m) {
@@ -86,31 +88,34 @@ final class MessageFormat {
         to.writeLong(number1).writeLong(number2).writeLong(number3);
     }
 
-    private static void write(Entry entry, ByteBuf to) {
+    private static void write(GroupId group, Entry entry, OutgoingFrame frame) {
         Members members = entry.members();
-        ByteBuffer data = members == null ? entry.command() : MembersFormat.encode(members);
-        to.writeLong(entry.term())
-                .writeBoolean(members != null)
-                .writeInt(data.remaining())
-                .writeBytes(data.duplicate());
+        ByteBuf to = frame.fields().writeLong(entry.term()).writeBoolean(members != null);
+        if (members == null) {
+            to.writeInt(entry.command().remaining());
+            frame.addCommand(group, entry);
+        } else {
+            ByteBuffer data = MembersFormat.encode(members);
+            to.writeInt(data.remaining()).writeBytes(data.duplicate());
+        }
     }
 
     /**
-     * Reads the next message. The data of its entries is a part of the buffer.
+     * Reads the next message. Each entry gets a copy of its data, because entries live longer than frames.
      *
      * @throws IOException if there is something else
      */
-    static Addressed read(ByteBuffer from) throws IOException {
+    static Addressed read(ByteBuf from) throws IOException {
         try {
-            GroupId group = new GroupId(new UUID(from.getLong(), from.getLong()));
-            int kind = from.get();
-            int flags = from.get();
+            GroupId group = new GroupId(new UUID(from.readLong(), from.readLong()));
+            int kind = from.readByte();
+            int flags = from.readByte();
             boolean flag1 = (flags & 1) != 0;
             boolean flag2 = (flags & 2) != 0;
-            long term = from.getLong();
-            long number1 = from.getLong();
-            long number2 = from.getLong();
-            long number3 = from.getLong();
+            long term = from.readLong();
+            long number1 = from.readLong();
+            long number2 = from.readLong();
+            long number3 = from.readLong();
             List<Entry> entries = entries(from, number1 + 1);
             return new Addressed(
                     group,
@@ -136,18 +141,17 @@ final class MessageFormat {
         }
     }
 
-    private static List<Entry> entries(ByteBuffer from, long firstIndex) throws IOException {
-        int count = from.getInt();
-        if (count < 0 || count > from.remaining()) {
-            throw new IOException("a message has " + count + " entries in " + from.remaining() + " bytes");
+    private static List<Entry> entries(ByteBuf from, long firstIndex) throws IOException {
+        int count = from.readInt();
+        if (count < 0 || count > from.readableBytes()) {
+            throw new IOException("a message has " + count + " entries in " + from.readableBytes() + " bytes");
         }
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            long term = from.getLong();
-            boolean isMembers = from.get() != 0;
-            int length = from.getInt();
-            ByteBuffer data = from.slice(from.position(), length);
-            from.position(from.position() + length);
+            long term = from.readLong();
+            boolean isMembers = from.readByte() != 0;
+            int length = from.readInt();
+            ByteBuffer data = ByteBuffer.wrap(ByteBufUtil.getBytes(from.readSlice(length)));
             entries.add(
                     isMembers
                             ? Entry.ofMembers(firstIndex + i, term, MembersFormat.decode(data))

@@ -1,39 +1,36 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The connections of this node to others: one per node and direction, for all groups. Messages are lost while there is no connection.
- * {@link #flush} and the links themselves are for the loop, everything else for any thread.
+ * The addresses and {@link #close} are for any thread, everything else for the loop.
  */
 final class NodeLinks implements Closeable {
     private static final long UNUSED_MS_MAX = 10_000;
 
-    private final Peer self;
     private final String clusterId;
-    private final LinkOpener opener;
-    private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("partition-links", true), NioIoHandler.newFactory());
+    private final LoopSockets sockets = new LoopSockets();
+    private final LinkConnector connector;
+    private final DirectCommands directCommands = new DirectCommands();
     private final Map<String, NodeLink> links = new ConcurrentHashMap<>();
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
     private final Map<String, Long> heard = new ConcurrentHashMap<>();
 
     NodeLinks(Peer self, String clusterId, LinkOpener opener) {
-        this.self = self;
         this.clusterId = clusterId;
-        this.opener = opener;
+        this.connector = new LinkConnector(self, clusterId, opener, sockets);
+    }
+
+    LoopSockets sockets() {
+        return sockets;
     }
 
     String clusterId() {
@@ -64,14 +61,7 @@ final class NodeLinks implements Closeable {
     /** The link to the node of that name. */
     NodeLink to(String name) {
         return links.computeIfAbsent(
-                name,
-                added -> new NodeLink(
-                        self,
-                        clusterId,
-                        added,
-                        () -> addresses.getOrDefault(added, ""),
-                        new Bootstrap().group(threads).channel(NioSocketChannel.class),
-                        opener));
+                name, added -> new NodeLink(added, () -> addresses.getOrDefault(added, ""), connector, directCommands));
     }
 
     Collection<NodeLink> all() {
@@ -91,9 +81,22 @@ final class NodeLinks implements Closeable {
         });
     }
 
+    /** @param resume receives the groups whose entries have waited for a link, and may be sent now */
+    void beginTurn(Consumer<GroupId> resume) {
+        links.values().forEach(link -> link.beginTurn(resume));
+    }
+
     /** Sends what was put into the links and cannot wait. */
     void flush() {
         links.values().forEach(NodeLink::flushIfUrgent);
+        directCommands.clear();
+    }
+
+    /** Sends what the links have held back, and closes all connections. The loop calls it last. */
+    void disconnect() {
+        links.values().forEach(NodeLink::close);
+        directCommands.clear();
+        sockets.close();
     }
 
     /** Records that something has arrived from that node. */
@@ -108,6 +111,6 @@ final class NodeLinks implements Closeable {
 
     @Override
     public void close() {
-        threads.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        connector.close();
     }
 }

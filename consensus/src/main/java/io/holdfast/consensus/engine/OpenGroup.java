@@ -240,7 +240,7 @@ final class OpenGroup implements MemberOutput {
 
     @Override
     public boolean accepts(String to) {
-        return loop.links().to(to).accepts();
+        return loop.links().to(to).accepts(id);
     }
 
     @Override

@@ -11,8 +11,10 @@ import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.RaftTrio;
 import io.holdfast.storage.journal.JournalSettings;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,17 +133,7 @@ class SharedEngineTest {
         start(1, SETTINGS);
         Node node = trio.node(0);
         for (String address : List.of("x", "x:", "x:70000")) {
-            EmbeddedChannel channel = new EmbeddedChannel();
-            node.host().accept(channel);
-            ByteBuf hello = Frames.hello(
-                    channel.alloc(),
-                    new Peer(9, "i", address),
-                    "cluster",
-                    node.peer().name());
-
-            channel.writeInbound(hello.skipBytes(Long.BYTES)); // the preamble
-
-            assertThat(channel.isOpen()).isFalse();
+            assertThat(isGreetingAccepted(address, "cluster", 0)).isFalse();
             assertThat(node.host().links().peer("9-i").address()).isEmpty();
         }
     }
@@ -150,25 +142,28 @@ class SharedEngineTest {
     void shouldRefuseOnlyGreetingsThatNameAnotherCluster() throws Exception {
         start(1, SETTINGS);
 
-        assertThat(isGreetingAccepted("other", 0)).isFalse();
-        assertThat(isGreetingAccepted("cluster", 0)).isTrue();
-        assertThat(isGreetingAccepted("", Short.BYTES))
+        assertThat(isGreetingAccepted("127.0.0.1:1", "other", 0)).isFalse();
+        assertThat(isGreetingAccepted("127.0.0.1:1", "cluster", 0)).isTrue();
+        assertThat(isGreetingAccepted("127.0.0.1:1", "", Short.BYTES))
                 .as("of an older version")
                 .isTrue();
     }
 
-    private boolean isGreetingAccepted(String clusterId, int bytesLeftOut) {
-        Node node = trio.node(0);
-        EmbeddedChannel channel = new EmbeddedChannel();
-        node.host().accept(channel);
-        ByteBuf hello = Frames.hello(
-                channel.alloc(),
-                new Peer(9, "i", "127.0.0.1:1"),
-                clusterId,
-                node.peer().name());
+    /** Whether the node answers the leaderships that follow the greeting. */
+    private boolean isGreetingAccepted(String address, String clusterId, int bytesLeftOut) throws IOException {
+        Peer node = trio.node(0).peer();
+        ByteBuf hello =
+                Frames.hello(UnpooledByteBufAllocator.DEFAULT, new Peer(9, "i", address), clusterId, node.name());
         Frames.finish(hello.skipBytes(Long.BYTES).writerIndex(hello.writerIndex() - bytesLeftOut));
-        channel.writeInbound(hello);
-        return channel.isOpen();
+        hello.readerIndex(0).writeInt(1).writeByte(Frames.LEADERSHIPS);
+        int port = Integer.parseInt(node.address().substring(node.address().indexOf(':') + 1));
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(ByteBufUtil.getBytes(hello));
+            return socket.getInputStream().read() == 0;
+        } finally {
+            hello.release();
+        }
     }
 
     /** The replica was deleted and added again while the machine of the old one took a checkpoint. */
