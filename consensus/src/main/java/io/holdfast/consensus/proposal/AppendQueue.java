@@ -85,6 +85,10 @@ final class AppendQueue {
         return waiting.isEmpty();
     }
 
+    synchronized int batchesWaiting() {
+        return waiting.size();
+    }
+
     synchronized long bytesWaiting() {
         return bytesWaiting;
     }

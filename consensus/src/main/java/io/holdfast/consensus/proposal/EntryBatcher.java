@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If no entry is in flight, an append is written at once. Otherwise appends wait until that entry is done, or until there are enough
  *   for a large entry.
- *   <li>Large appends of a producer with a small window wait briefly for the rest of it ({@link WindowRefill}).
+ *   <li>Appends of a producer with a small window may wait briefly for the rest of it ({@link WindowRefill}).
  *   <li>A command is written at once. Small waiting appends share its entry.
  *   <li>An entry of small appends includes the commands that are ready, and those that lease the appended records.
  *   <li>While the processors are busy, partitions take turns ({@link EntryPacing}), and small appends may wait for the next command
@@ -49,6 +49,7 @@ public final class EntryBatcher implements EntryProposer {
     private final AppendRhythm rhythm = new AppendRhythm();
     private final WindowRefill refill;
     private int entriesInFlight;
+    private int batchesInFlight;
     private boolean proposing;
     /** The first waiting append was too large to share the entry of a command. */
     private boolean passedOver;
@@ -94,6 +95,9 @@ public final class EntryBatcher implements EntryProposer {
 
     /** Appends the parts of a batch with one entry, so that all of them are stored or none, and nothing comes between them. */
     public CompletableFuture<AppendResult> append(List<BatchAppend> parts) {
+        if (parts.get(0).terms().hasSmallWindow()) {
+            refill.arrived();
+        }
         CompletableFuture<AppendResult> result = appends.offer(parts);
         try {
             if (!result.isCompletedExceptionally()) {
@@ -163,7 +167,7 @@ public final class EntryBatcher implements EntryProposer {
                 if (appends.bytesWaiting() < LARGE_ENTRY_BYTES && waitsForCommand()) {
                     return proposed;
                 }
-                if (refill.waits(appends.bytesWaiting(), this::proposeAppends)) {
+                if (refill.waits(appends.batchesWaiting(), this::proposeAppends)) {
                     return proposed;
                 }
                 permit = pacing.tryAcquire(this::takeTurn);
@@ -238,6 +242,7 @@ public final class EntryBatcher implements EntryProposer {
         passedOver = false;
         refill.proposed();
         List<Pending> batches = appends.take(bytesMax);
+        batchesInFlight += batches.size();
         if (areSmall(batches)) { // commands share only small entries
             rhythm.beat(System.nanoTime());
         }
@@ -335,8 +340,9 @@ public final class EntryBatcher implements EntryProposer {
         synchronized (this) {
             entriesInFlight--;
             if (!batches.isEmpty() && batches.get(0).append().terms().hasSmallWindow()) {
-                refill.answered(appends.bytes());
+                refill.answered(batches.size(), batchesInFlight + appends.batchesWaiting(), appends.bytes());
             }
+            batchesInFlight -= batches.size();
         }
         appends.complete(batches, reply, failure);
         if (reply != null && reply.getComponentsCount() == commands.size()) {

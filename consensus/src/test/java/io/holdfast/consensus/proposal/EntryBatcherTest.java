@@ -503,6 +503,34 @@ class EntryBatcherTest {
     }
 
     @Test
+    void shouldWaitForAWindowOfDefaultBatchesOnlyWhileItsProducerIsFasterThanAnEntry() {
+        batcher.release();
+        for (int i = 0; i < 5; i++) {
+            batcher.append(batch(i, 16_000, true));
+        }
+
+        assertThat(lastEntriesOfAProducer(ENTRY_NANOS / 20)).containsExactly(5, 5);
+        assertThat(lastEntriesOfAProducer(ENTRY_NANOS * 9 / 10)).doesNotContain(5);
+        assertThat(lastEntriesOfAProducer(ENTRY_NANOS / 20)).containsExactly(5, 5);
+    }
+
+    /** Completes 40 entries, and returns the numbers of batches in the last two. The producer replaces each answered batch after a delay. */
+    private List<Integer> lastEntriesOfAProducer(long delayNanos) {
+        long proposedNanos = now;
+        for (int round = 0; round < 40; round++) {
+            int entry = replies.size() - 1;
+            now = proposedNanos + ENTRY_NANOS;
+            replies.get(entry).complete(PartitionReply.getDefaultInstance());
+            proposedNanos = replies.size() > entry + 1 ? now : now + delayNanos;
+            now += delayNanos;
+            for (int i = batchesPerEntry().get(entry); i > 0; i--) {
+                batcher.append(batch(i, 16_000, true));
+            }
+        }
+        return batchesPerEntry().subList(replies.size() - 2, replies.size());
+    }
+
+    @Test
     void shouldNotWaitForTheWindowsOfOtherProducers() {
         sendWindowAndAnswerItsFirstBatch(false, 60_000);
         assertThat(batchesPerEntry()).containsExactly(1, 4);
