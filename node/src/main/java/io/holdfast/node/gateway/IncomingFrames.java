@@ -3,9 +3,11 @@ package io.holdfast.node.gateway;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestMemory;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.TooLongFrameException;
 import java.net.SocketTimeoutException;
@@ -43,6 +45,9 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
 
     private @Nullable CompletableFuture<RequestMemory.Request> reserved;
     private @Nullable ByteBuf bytes;
+    /** The free part of {@link #bytes}, while the socket is read into it. */
+    private @Nullable ByteBuf rest;
+
     private @Nullable Future<?> timeout;
     private boolean hasEnded;
 
@@ -75,15 +80,39 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
         this.receiver = receiver;
     }
 
+    /** Lets the socket read the rest of a request into the request's buffer, unless TLS must decrypt it first. */
     @Override
+    @SuppressWarnings("deprecation") // an allocator must return the deprecated type
+    public void handlerAdded(ChannelHandlerContext context) {
+        RecvByteBufAllocator usual = channel.config().getRecvByteBufAllocator();
+        channel.config().setRecvByteBufAllocator(() -> new RecvByteBufAllocator.DelegatingHandle(usual.newHandle()) {
+            @Override
+            public ByteBuf allocate(ByteBufAllocator allocator) {
+                rest = bytes == null || channel.pipeline().get(ByteToMessageDecoder.class) != null
+                        ? null
+                        : bytes.retainedSlice(bytes.writerIndex(), bytes.writableBytes())
+                                .clear();
+                return rest == null ? super.allocate(allocator) : rest;
+            }
+        });
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // the same buffer, not the same content
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf more = (ByteBuf) message;
         if (hasEnded) {
             more.release();
             return;
         }
-        received.add(more);
-        receivedBytes += more.readableBytes();
+        if (more == rest && bytes != null) {
+            bytes.writerIndex(bytes.writerIndex() + more.readableBytes());
+            rest = null;
+            more.release();
+        } else {
+            received.add(more);
+            receivedBytes += more.readableBytes();
+        }
         resume();
     }
 

@@ -49,6 +49,17 @@ class IncomingFramesTest {
             return this;
         }
 
+        /** Reads these bytes as a socket does. Returns how many the buffer could have taken. */
+        int read(int... bytes) {
+            ByteBuf buffer = channel.unsafe().recvBufAllocHandle().allocate(channel.alloc());
+            int room = buffer.writableBytes();
+            for (int one : bytes) {
+                buffer.writeByte(one);
+            }
+            channel.writeInbound(buffer);
+            return room;
+        }
+
         Client as(String name) {
             user = Principal.ofUser(name);
             return this;
@@ -105,6 +116,18 @@ class IncomingFramesTest {
             client.channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {one}));
         }
         assertThat(client.requests).containsExactly(new byte[] {7, 8}, new byte[] {9});
+    }
+
+    @Test
+    void shouldReadTheRestOfARequestIntoItsOwnBuffer() {
+        Client client = new Client();
+        client.read(0, 0, 0, 4, 1);
+
+        assertThat(client.read(2)).as("room for the read").isEqualTo(3);
+        assertThat(client.read(3, 4)).isEqualTo(2);
+        client.read(0, 0, 0, 1, 9);
+
+        assertThat(client.requests).containsExactly(new byte[] {1, 2, 3, 4}, new byte[] {9});
     }
 
     @Test
