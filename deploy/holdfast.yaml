@@ -89,6 +89,9 @@ partitions:
   # reads the whole journal. Under load, the journal can take twice this space. With the shared engine, raft.checkpoint-entries and
   # raft.log-* apply only to the metadata group.
   journal-size: 512MiB
+  # For the shared engine: after this time, no file of the journal has a record any more. So a deleted record stays there at most this
+  # long. A replica that was away for more than half of this time may have to copy a checkpoint. At least 5m.
+  journal-retention: 24h
   # A partition hibernates if nothing was written or requested for this time: all nodes close its replicas, which then use no
   # threads and no processor time. The next write activates it within some tens of milliseconds. A partition that is written to
   # regularly stays active between the writes if they are at most ten times as far apart. 0s: never.

@@ -170,7 +170,7 @@ final class NodeGroups {
                 MetadataImage.peer(base.identity.self()),
                 state.clusterId(),
                 base.data.resolve(DataParts.JOURNAL),
-                JournalSettings.ofSize(config.journalBytes()),
+                JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
                 Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
                 (channel, host, port) -> {
                     if (tls != null) {

@@ -116,6 +116,10 @@ final class OpenGroup implements MemberOutput {
             refuse(result, new GroupFailure(Reason.OVERLOADED, false, "too many entries are in flight"));
             return;
         }
+        if (member.role() == Member.Role.LEADER && log.isFull(member.commit())) {
+            refuse(result, new GroupFailure(Reason.OVERLOADED, false, "the partition waits for a checkpoint"));
+            return;
+        }
         long index = member.propose(command);
         if (index == 0) {
             boolean isLeader = member.role() == Member.Role.LEADER;

@@ -85,6 +85,7 @@ final class SharedGroup implements ReplicatedGroup {
             opened = null;
             view = null;
             open.machine.close();
+            host.release(group, open.machine);
         }
         return closedState;
     }

@@ -21,24 +21,18 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the replicas of this node in one {@link GroupLoop loop}, with one {@link Journal journal}. It owns their threads. Any thread.
  */
 public final class SharedHost implements GroupHost, Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(SharedHost.class);
-    private static final long WARNING_INTERVAL_MS = 60_000;
     private static final int CHECKPOINT_THREADS = 2;
     /** More than processors, because a replica that takes a checkpoint holds up its thread. */
     private static final int APPLY_THREADS = 2 + 2 * Runtime.getRuntime().availableProcessors();
@@ -57,8 +51,6 @@ public final class SharedHost implements GroupHost, Closeable {
     private final Set<GroupId> known = ConcurrentHashMap.newKeySet();
     /** Replicas that take a checkpoint because the journal needs room. */
     private final Set<GroupId> checkpointing = ConcurrentHashMap.newKeySet();
-    /** For the loop. */
-    private long warnAfterMs = Long.MIN_VALUE;
 
     /**
      * Opens the journal.
@@ -93,6 +85,10 @@ public final class SharedHost implements GroupHost, Closeable {
     /** Learns the present addresses of nodes. The peers with which a replica is opened may have older ones. */
     public void know(Collection<Peer> nodes) {
         links.know(nodes);
+    }
+
+    public JournalHealth journalHealth() {
+        return new JournalHealth(journal, loop);
     }
 
     /** The first eight bytes of connections for {@link #accept}. */
@@ -165,6 +161,17 @@ public final class SharedHost implements GroupHost, Closeable {
         });
     }
 
+    /** The replica has left the loop, and its machine takes no more checkpoints. */
+    void release(GroupId id, GroupMachine machine) throws IOException {
+        EntryId end = machine.checkpointed();
+        loop.call(() -> {
+            if (end != null && journal.groups().contains(id.uuid())) {
+                journal.group(id.uuid()).closed(end.index());
+            }
+            return id;
+        });
+    }
+
     void delete(GroupId id) throws IOException {
         loop.call(() -> {
             journal.delete(id.uuid());
@@ -205,23 +212,12 @@ public final class SharedHost implements GroupHost, Closeable {
     private void keepUp() throws IOException {
         sendLeaderships();
         journal.shrink();
-        warnOfGrowth();
         journal.groupsThatNeedOldFiles().forEach(id -> {
             OpenGroup group = loop.groups().get(new GroupId(id));
             if (group != null && checkpointing.add(group.id())) {
                 checkpoint(group.id(), group.machine()).whenComplete((ok, failure) -> checkpointing.remove(group.id()));
             }
         });
-    }
-
-    private void warnOfGrowth() {
-        List<UUID> blocking = loop.nowMs() < warnAfterMs ? List.of() : journal.groupsThatBlockShrinking();
-        if (!blocking.isEmpty()) {
-            warnAfterMs = loop.nowMs() + WARNING_INTERVAL_MS;
-            LOG.warn(
-                    "the journal keeps growing, because {} takes no checkpoint: repair its replica, or delete its topic",
-                    new GroupId(blocking.get(0)));
-        }
     }
 
     private void sendLeaderships() {

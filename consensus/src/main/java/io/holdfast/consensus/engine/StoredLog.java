@@ -78,6 +78,11 @@ record StoredLog(GroupLog log) implements MemberLog {
     }
 
     @Override
+    public boolean isFull(long commit) {
+        return log.isFull(commit);
+    }
+
+    @Override
     public void append(Entry entry) {
         Members members = entry.members();
         unchecked(() -> {

@@ -25,6 +25,8 @@ final class TextMachine extends GroupMachine {
     /** What happens to the next command instead of its effect; null for nothing special. */
     private volatile @Nullable Error error;
 
+    private volatile boolean delaysCheckpoints;
+
     /** The last checkpoint, and the machine that uses it. */
     static final class Disk {
         private volatile @Nullable Stored stored;
@@ -74,6 +76,15 @@ final class TextMachine extends GroupMachine {
         }
         texts.add(StandardCharsets.UTF_8.decode(command.duplicate()).toString());
         return command;
+    }
+
+    void delayCheckpoints(boolean isDelaying) {
+        delaysCheckpoints = isDelaying;
+    }
+
+    @Override
+    protected boolean mayCheckpoint() {
+        return !delaysCheckpoints;
     }
 
     @Override

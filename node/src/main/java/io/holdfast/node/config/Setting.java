@@ -38,6 +38,7 @@ public enum Setting {
     RAFT_LOG_ENTRIES_KEPT("raft.log-entries-kept", "10000"),
     PARTITIONS_ENGINE("partitions.engine", "ratis"),
     PARTITIONS_JOURNAL_SIZE("partitions.journal-size", "512MiB"),
+    PARTITIONS_JOURNAL_RETENTION("partitions.journal-retention", "24h"),
     PARTITIONS_HIBERNATE_AFTER("partitions.hibernate-after", "30s"),
     PARTITIONS_OPEN_MAX("partitions.open-max", "0"),
     STORAGE_SEGMENT_SIZE("storage.segment-size", "128MiB"),

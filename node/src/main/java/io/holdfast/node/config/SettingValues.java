@@ -33,6 +33,16 @@ record SettingValues(Map<Setting, String> values) {
         return parse(setting, Units::duration);
     }
 
+    Duration duration(Setting setting, Duration min) {
+        return parse(setting, text -> {
+            Duration time = Units.duration(text);
+            if (time.compareTo(min) < 0) {
+                throw new IllegalArgumentException("must be at least " + min.toSeconds() + "s, not " + text);
+            }
+            return time;
+        });
+    }
+
     long longSize(Setting setting) {
         return parse(setting, Units::bytes);
     }

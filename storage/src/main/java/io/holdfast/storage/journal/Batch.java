@@ -28,8 +28,12 @@ final class Batch {
     /** Between the checksum of an entry and its data. */
     static final int CHECKSUM_BYTES = 4;
 
+    /** Of the record of an entry, without its data. */
+    static final int ENTRY_BYTES = 17 + 33;
+
     private static final int BYTES_KEPT_MAX = 16 << 20;
     private static final int BYTES_MIN = 64 << 10;
+    private static final byte[] PAGE_OF_ZEROS = new byte[JournalFile.PAGE_BYTES];
 
     /** The order defines the numbers in the format. */
     enum Kind {
@@ -67,6 +71,11 @@ final class Batch {
         int position = bytes.position();
         bytes.putInt(checksum(data)).put(data.duplicate());
         return position;
+    }
+
+    /** @param position as {@link #entry} has returned it */
+    void replaceChecksum(int position, int checksum) {
+        bytes.putInt(position, checksum);
     }
 
     void truncate(UUID group, long from) {
@@ -113,6 +122,14 @@ final class Batch {
         return bytes.putInt(4, checksum(salt, bytes));
     }
 
+    /** Adds so many zeros after a finished batch, if there is room. */
+    void pad(int count) {
+        int end = bytes.limit();
+        if (count <= bytes.capacity() - end) {
+            bytes.limit(end + count).put(end, PAGE_OF_ZEROS, 0, count);
+        }
+    }
+
     void clear() {
         if (bytes.capacity() > BYTES_KEPT_MAX) {
             bytes = ByteBuffer.allocateDirect(BYTES_MIN);
@@ -128,9 +145,15 @@ final class Batch {
 
     /** @param batch from its magic on */
     static int checksum(long salt, ByteBuffer batch) {
-        CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(8).putLong(0, salt));
+        CRC32C crc = salted(salt);
         crc.update(batch.duplicate().position(batch.position() + 8));
         return (int) crc.getValue();
+    }
+
+    /** The beginning of the checksum of a batch. */
+    static CRC32C salted(long salt) {
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(8).putLong(0, salt));
+        return crc;
     }
 }

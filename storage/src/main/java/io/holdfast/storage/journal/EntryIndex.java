@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** Terms and places of consecutive entries. One thread writes; see {@link GroupLog}. */
 final class EntryIndex {
     private static final int CAPACITY_KEPT = 64;
+    /** A rewritten file can be larger than 4 GiB. */
+    private static final int POSITION_BITS = 35;
 
     /** Index of the entry at {@code offset}. */
     private long first;
@@ -55,7 +57,7 @@ final class EntryIndex {
 
     Place placeOf(long index) {
         int at = at(index);
-        return new Place(places[at] >>> 32, places[at] & 0xFFFF_FFFFL, lengths[at]);
+        return new Place(places[at] >>> POSITION_BITS, places[at] & ((1L << POSITION_BITS) - 1), lengths[at]);
     }
 
     /** The entry's data if it is in memory. */
@@ -81,10 +83,19 @@ final class EntryIndex {
         }
         int at = offset + count;
         terms[at] = term;
-        places[at] = place.file << 32 | place.position;
+        places[at] = packed(place);
         lengths[at] = place.length;
         data[at] = itsData;
         count++;
+    }
+
+    /** The entry's data is now at another place. */
+    void move(long index, Place place) {
+        places[at(index)] = packed(place);
+    }
+
+    private static long packed(Place place) {
+        return place.file << POSITION_BITS | place.position;
     }
 
     private void makeRoom() {
@@ -104,17 +115,6 @@ final class EntryIndex {
         lengths = Arrays.copyOf(Arrays.copyOfRange(lengths, offset, offset + count), size);
         data = Arrays.copyOf(Arrays.copyOfRange(data, offset, offset + count), size);
         offset = 0;
-    }
-
-    /** Takes over the entries of another index. */
-    void replaceBy(EntryIndex other) {
-        first = other.first;
-        offset = other.offset;
-        count = other.count;
-        terms = other.terms;
-        places = other.places;
-        lengths = other.lengths;
-        data = other.data;
     }
 
     /** Removes the entries from this index on. */

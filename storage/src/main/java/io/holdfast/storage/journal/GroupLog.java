@@ -3,6 +3,7 @@ package io.holdfast.storage.journal;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -30,6 +31,10 @@ public final class GroupLog {
     private long checkpointed;
     /** The data of entries before this one is not in memory. */
     private long heldFrom;
+    /** Size of the records of the entries that no checkpoint has. */
+    private long neededBytes;
+    /** No file after this one removes entries of this log. */
+    private long cutInFile;
 
     /**
      * An entry of the log.
@@ -37,6 +42,9 @@ public final class GroupLog {
      * @param isMembers whether the data describes new members
      */
     public record LogEntry(long index, long term, boolean isMembers, ByteBuffer data) {}
+
+    /** A copy of what the log knows about some consecutive entries, for another thread. */
+    record Part(GroupLog log, long previousTerm, EntryIndex entries, Set<Long> changesOfMembers) {}
 
     GroupLog(UUID group, Journal journal) {
         this.group = group;
@@ -63,6 +71,10 @@ public final class GroupLog {
     /** Whether the group's checkpoint is known. */
     boolean isOpen() {
         return isOpen;
+    }
+
+    UUID group() {
+        return group;
     }
 
     public long term() {
@@ -97,7 +109,11 @@ public final class GroupLog {
         return changesOfMembers;
     }
 
-    /** Reads an entry, from memory if possible. */
+    /**
+     * Reads an entry, from memory if possible.
+     *
+     * @throws IllegalStateException if the entry is damaged. The other logs stay usable
+     */
     public LogEntry read(long index) throws IOException {
         ByteBuffer held = entries.dataOf(index);
         ByteBuffer data = held != null ? held.duplicate() : journal.read(entries.placeOf(index));
@@ -107,6 +123,31 @@ public final class GroupLog {
     /** Size of an entry's data in bytes. */
     public int sizeOf(long index) {
         return entries.placeOf(index).length();
+    }
+
+    /** The last entry that a checkpoint is known to have. */
+    private long checkpointed() {
+        return Math.max(checkpointed, start);
+    }
+
+    /** Size of the entries that no checkpoint has. */
+    public long neededBytes() {
+        return neededBytes;
+    }
+
+    /**
+     * Whether this log should take no entries until its next checkpoint: it needs more than all logs have left of {@link
+     * JournalSettings#neededBytesMax}. One log can thus use half of the limit, two logs a third each, and the others always have room.
+     *
+     * @param commit the last committed entry. A log is not full if a checkpoint could free nothing, because a new leader needs an entry of
+     *     its own to commit the earlier ones
+     */
+    public boolean isFull(long commit) {
+        return neededBytes > room() && commit > checkpointed();
+    }
+
+    long room() {
+        return journal.room();
     }
 
     // ---- changes
@@ -131,9 +172,20 @@ public final class GroupLog {
 
     private void add(long index, long itsTerm, boolean isMembers, EntryIndex.Place place, @Nullable ByteBuffer data) {
         entries.add(index, itsTerm, place, data);
+        count(index, index, 1);
         if (isMembers) {
             changesOfMembers.add(index);
         }
+    }
+
+    /** Adds the needed entries of this range to the needed bytes, or subtracts them. */
+    private void count(long from, long to, int sign) {
+        long bytes = 0;
+        for (long index = Math.max(from, checkpointed() + 1); index <= Math.min(to, last()); index++) {
+            bytes += Batch.ENTRY_BYTES + sizeOf(index);
+        }
+        neededBytes += sign * bytes;
+        journal.needs(sign * bytes);
     }
 
     /** Removes the entries from this index on. */
@@ -164,60 +216,86 @@ public final class GroupLog {
 
     /** A checkpoint on disk has the entries up to this index. The journal may drop them. */
     public void checkpointed(long index) {
+        count(0, index, -1);
         checkpointed = Math.max(checkpointed, index);
+    }
+
+    /**
+     * The replica is closed with a checkpoint of this entry. If that is the last one, the log is emptied: a start does not know the
+     * checkpoint of a replica that stays closed, and would keep its entries for ever.
+     */
+    public void closed(long checkpointIndex) throws IOException {
+        checkpointed(checkpointIndex);
+        if (checkpointIndex == last() && !entries.isEmpty()) {
+            reset(checkpointIndex, termAt(checkpointIndex));
+        }
     }
 
     // ---- for the journal
 
     /** Number of the first file that this log needs; {@link Long#MAX_VALUE} if it needs none. */
     long firstNeededFile() {
-        long needed = Math.max(checkpointed, start) + 1;
+        long needed = checkpointed() + 1;
         return needed > last() ? Long.MAX_VALUE : entries.placeOf(needed).file();
     }
 
-    /** Size of the entries that no checkpoint has. */
-    long neededBytes() {
+    /** A rewrite of this log's entries must include this file, because a truncation relies on the entries that it removes. */
+    long cutInFile() {
+        return cutInFile;
+    }
+
+    /** Size of the needed entries in the files up to this one. */
+    long neededBytesUpTo(long file) {
         long bytes = 0;
-        for (long index = Math.max(checkpointed, start) + 1; index <= last(); index++) {
-            bytes += sizeOf(index);
+        for (long index = checkpointed() + 1; isIn(index, file); index++) {
+            bytes += Batch.ENTRY_BYTES + sizeOf(index);
         }
         return bytes;
     }
 
-    /** Forgets the entries in files before this one. */
-    void dropFilesBefore(long file) {
-        while (!entries.isEmpty() && entries.placeOf(entries.first()).file() < file) {
-            long first = entries.first();
-            startTerm = entries.termAt(first);
-            start = first;
-            journal.release(entries.forgetData(first));
-            entries.dropTo(first);
-        }
-        changesOfMembers.headSet(start + 1).clear();
+    private boolean isIn(long index, long lastFile) {
+        return index > start && index <= last() && entries.placeOf(index).file() <= lastFile;
     }
 
-    /** Writes the entries that are needed once more, so that the files that have them can be dropped. */
-    void writeAgain() throws IOException {
-        long from = Math.max(checkpointed, start);
-        long last = last();
-        long fromTerm = termAt(from);
-        Batch batch = journal.batch();
-        batch.reset(group, from, fromTerm);
-        EntryIndex moved = new EntryIndex();
-        for (long index = from + 1; index <= last; index++) {
-            LogEntry entry = read(index);
-            int position = batch.entry(group, index, entry.term(), termAt(index - 1), entry.isMembers(), entry.data());
-            moved.add(
-                    index,
-                    entry.term(),
-                    journal.placeInBatch(position, entry.data().remaining()),
-                    null);
+    /** The needed entries in the files up to this one. */
+    Part neededUpTo(long file) {
+        EntryIndex copy = new EntryIndex();
+        for (long index = checkpointed() + 1; isIn(index, file); index++) {
+            copy.add(index, entries.termAt(index), entries.placeOf(index), null);
         }
-        forgetData(last);
-        entries.replaceBy(moved);
-        start = from;
-        startTerm = fromTerm;
-        changesOfMembers.headSet(start + 1).clear();
+        return new Part(this, termAt(checkpointed()), copy, Set.copyOf(changesOfMembers));
+    }
+
+    /** The entries of the part are in a new file, which replaces all files up to its number. The log may have changed since the copy. */
+    void rewritten(Part part, long file) {
+        EntryIndex moved = part.entries();
+        while (start + 1 < moved.first() && isIn(start + 1, file)) {
+            dropFirst();
+        }
+        for (long index = start + 1; isIn(index, file); index++) {
+            entries.move(index, moved.placeOf(index));
+        }
+    }
+
+    /** Forgets the entries in files before this one. */
+    void dropFilesBefore(long file) {
+        while (isIn(start + 1, file - 1)) {
+            dropFirst();
+        }
+    }
+
+    private void dropFirst() {
+        long first = start + 1;
+        startTerm = entries.termAt(first);
+        start = first;
+        journal.release(entries.forgetData(first));
+        entries.dropTo(first);
+        changesOfMembers.remove(first);
+    }
+
+    /** Gives back what the log takes of the journal's limits. */
+    void deleted() {
+        replayTruncate(start + 1);
     }
 
     /** Also writes that there was no vote yet, because a missing log means that votes were lost. */
@@ -241,6 +319,8 @@ public final class GroupLog {
     }
 
     void replayTruncate(long from) {
+        count(from, last(), -1);
+        cutInFile = journal.lastFile();
         for (long index = Math.max(from, start + 1); index <= last(); index++) {
             journal.release(entries.forgetData(index));
         }

@@ -8,57 +8,57 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayDeque;
+import java.nio.file.attribute.FileTime;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft logs and the votes of all groups of a node. Groups write into one {@link Batch}, which one flush brings to disk. The next batch is
  * written only after that. So after a crash, at most the last batch is incomplete.
  *
- * <p>The files are the only place where entries are until a checkpoint of their group has them. Files that no group needs are used again
- * when the journal reaches its size; until then, followers that lag are served from them. Each file begins with the votes of all groups, so
- * no file needs an earlier one.
+ * <p>The files are the only place where entries are until a checkpoint of their group has them. After that, followers that lag are served
+ * from them, until {@link OldFiles} drops them. Each file begins with the votes of all groups, so no file needs an earlier one.
  *
  * <p>One thread at a time. It must not be interrupted, because that would close the files. After an I/O error, the journal accepts nothing
  * any more, and the process must be replaced.
  */
 public final class Journal implements Closeable {
-    private static final SecureRandom SALTS = new SecureRandom();
-    private static final String UNNEEDED = ".unneeded";
-    /** Logs that are written again share flushes of about this size. */
-    private static final int COPIED_BYTES_PER_FLUSH = 8 << 20;
-    /** Such a batch makes its file grow by itself. To write zeros first would take longer than it saves. */
+    /** Such batches make their file grow by themselves. To write zeros first would take longer than it saves. */
     private static final int LARGE_BATCH_BYTES = 128 << 10;
 
     private final Path folder;
     private final JournalSettings settings;
     private final Map<UUID, GroupLog> groups = new HashMap<>();
     private final TreeMap<Long, JournalFile> files = new TreeMap<>();
-    private final Deque<Path> unneeded = new ArrayDeque<>();
+    private final FileWork work;
+    private final SpareFiles spares;
+    private final OldFiles old;
     private final Batch batch = new Batch();
     private final FlushedMark mark;
     private long sequence;
     private long heldBytes;
+    private long neededBytes;
     private long flushes;
 
-    /** After a start, because the last file may end with an incomplete batch. */
+    /** Also after a start, because the last file may end with an incomplete batch. */
     private boolean beginsNewFile;
 
     private @Nullable IOException failure;
 
-    private Journal(Path folder, JournalSettings settings) {
+    private Journal(Path folder, JournalSettings settings, Executor executor) {
         this.folder = folder;
         this.settings = settings;
         this.mark = new FlushedMark(folder);
+        this.work = new FileWork(executor);
+        this.spares = new SpareFiles(folder, settings, work);
+        this.old = new OldFiles(folder, settings, files, groups.values(), spares, work);
     }
 
     /**
@@ -67,23 +67,24 @@ public final class Journal implements Closeable {
      * @throws DamagedLogException if something is missing that was flushed. Nothing was changed then
      */
     public static Journal open(Path folder, JournalSettings settings) throws IOException {
+        return open(folder, settings, step -> {
+            Thread thread = new Thread(step, "journal-files");
+            thread.setDaemon(true);
+            thread.start();
+        });
+    }
+
+    /** @param executor runs the {@link FileWork} */
+    static Journal open(Path folder, JournalSettings settings, Executor executor) throws IOException {
         DurableDirectory.create(folder);
-        Journal journal = new Journal(folder, settings);
+        Journal journal = new Journal(folder, settings, executor);
         boolean isOpen = false;
         try {
-            try (var paths = Files.list(folder)) {
-                for (Path path : paths.toList()) {
-                    JournalFile file = JournalFile.open(path);
-                    if (file != null) {
-                        journal.files.put(file.number(), file);
-                    } else if (path.toString().endsWith(UNNEEDED)) {
-                        journal.unneeded.add(path);
-                    }
-                }
-            }
+            Map<JournalFile, FileTime> written = journal.openFiles();
             journal.sequence = new JournalRecovery(journal.files.values(), journal).run(FlushedMark.read(folder));
             journal.seal();
             journal.beginsNewFile = true;
+            journal.removeLeftovers(written);
             isOpen = true;
             return journal;
         } finally {
@@ -91,6 +92,46 @@ public final class Journal implements Closeable {
                 journal.close();
             }
         }
+    }
+
+    /** Returns when each file was last written. */
+    private Map<JournalFile, FileTime> openFiles() throws IOException {
+        for (Path path : list()) {
+            if (path.toString().endsWith(Rewrite.COMPLETE)) {
+                Rewrite.finish(folder, path);
+            }
+        }
+        Map<JournalFile, FileTime> written = new HashMap<>();
+        for (Path path : list()) {
+            if (JournalFile.numberOf(path) > 0) {
+                JournalFile file = JournalFile.open(path, path);
+                files.put(file.number(), file);
+                FileTime time = Files.getLastModifiedTime(path);
+                file.usedAt(time.toMillis() - settings.fileAgeMsMax());
+                written.put(file, time);
+            }
+        }
+        return written;
+    }
+
+    private List<Path> list() throws IOException {
+        try (var paths = Files.list(folder)) {
+            return paths.toList();
+        }
+    }
+
+    private void removeLeftovers(Map<JournalFile, FileTime> written) throws IOException {
+        for (Path path : list()) {
+            if (path.toString().endsWith(SpareFiles.SUFFIX) || path.toString().endsWith(Rewrite.INCOMPLETE)) {
+                spares.delete(path);
+            }
+        }
+        written.forEach((file, time) -> work.add(() -> {
+            file.cut();
+            if (!Files.getLastModifiedTime(file.path()).equals(time)) { // a start must not make a file younger
+                Files.setLastModifiedTime(file.path(), time);
+            }
+        }));
     }
 
     /** The log of a group, which is created if it does not exist. */
@@ -107,14 +148,16 @@ public final class Journal implements Closeable {
     public void delete(UUID id) throws IOException {
         GroupLog log = groups.get(id);
         if (log != null) {
-            log.forgetData(log.last());
             batch().delete(id);
-            groups.remove(id);
+            replayDelete(id);
         }
     }
 
     void replayDelete(UUID id) {
-        groups.remove(id);
+        GroupLog log = groups.remove(id);
+        if (log != null) {
+            log.deleted();
+        }
     }
 
     // ---- writing
@@ -129,15 +172,27 @@ public final class Journal implements Closeable {
     }
 
     private void checkUsable() throws IOException {
+        failure = failure == null ? work.failure() : failure;
         if (failure != null) {
             throw new IOException("the journal stopped at an earlier I/O error: " + failure.getMessage(), failure);
         }
     }
 
     private void beginFile() throws IOException {
-        long number = files.isEmpty() ? 1 : files.lastKey() + 1;
+        if (!files.isEmpty()) {
+            work.add(files.lastEntry().getValue()::cut);
+        }
         try {
-            files.put(number, JournalFile.create(folder, number, sequence, SALTS.nextLong(), unneeded.poll()));
+            Path path = JournalFile.newPath(folder, lastFile() + 1, sequence);
+            SpareFiles.Spare spare = spares.take();
+            if (spare != null) {
+                Files.move(spare.path(), path);
+            }
+            JournalFile file = JournalFile.open(path, path);
+            files.put(file.number(), file);
+            if (spare != null && spare.hasEntries()) {
+                file.usedAt(settings.nowMs());
+            }
             DurableDirectory.force(folder);
         } catch (IOException e) {
             failure = e;
@@ -147,8 +202,16 @@ public final class Journal implements Closeable {
         groups.values().forEach(log -> log.writeVote(batch));
     }
 
+    /** Number of the newest file; 0 if there is none. */
+    long lastFile() {
+        return files.isEmpty() ? 0 : files.lastKey();
+    }
+
     EntryIndex.Place placeInBatch(int position, int length) {
         JournalFile file = files.lastEntry().getValue();
+        if (!file.isUsed()) {
+            file.usedAt(settings.nowMs());
+        }
         return new EntryIndex.Place(file.number(), file.end() + position, length);
     }
 
@@ -163,22 +226,14 @@ public final class Journal implements Closeable {
         if (batch.isEmpty()) {
             return;
         }
-        JournalFile file = files.lastEntry().getValue();
-        ByteBuffer bytes = batch.finish(file.salt(), sequence);
         try {
-            if (bytes.remaining() < LARGE_BATCH_BYTES) {
-                file.grow(file.end() + bytes.remaining(), settings.growthBytes());
-            }
-            file.write(bytes, file.end());
-            file.force();
+            files.lastEntry().getValue().append(batch, sequence);
         } catch (IOException e) {
             failure = e;
             throw e;
         }
         flushes++;
         sequence++;
-        file.endsAt(file.end() + bytes.limit());
-        batch.clear();
     }
 
     /**
@@ -209,7 +264,9 @@ public final class Journal implements Closeable {
         }
         bytes.flip();
         if (bytes.remaining() < Batch.CHECKSUM_BYTES + place.length() || bytes.getInt() != Batch.checksum(bytes)) {
-            throw new DamagedLogException(file + " at " + place.position() + ": an entry does not match its checksum");
+            old.damaged(file);
+            throw new IllegalStateException(
+                    file + " at " + place.position() + ": an entry does not match its checksum");
         }
         return bytes.slice();
     }
@@ -227,85 +284,101 @@ public final class Journal implements Closeable {
         heldBytes -= bytes;
     }
 
-    // ---- size
-
-    /** The groups whose checkpoints would free the older half of a full journal. */
-    public List<UUID> groupsThatNeedOldFiles() {
-        long max = settings.filesMax();
-        if (files.size() <= max / 2) {
-            return List.of();
-        }
-        return groupsThatNeedFilesBefore(files.lastKey() - max / 2 + 1);
+    void needs(long moreBytes) {
+        neededBytes += moreBytes;
     }
 
-    /** Groups that need the oldest file, although the journal has grown to more than four times its limit. */
-    public List<UUID> groupsThatBlockShrinking() {
-        return files.size() > 4 * settings.filesMax() + 1 ? groupsThatNeedFilesBefore(files.firstKey() + 1) : List.of();
+    long room() {
+        return settings.neededBytesMax() - neededBytes;
     }
 
-    private List<UUID> groupsThatNeedFilesBefore(long file) {
-        return groups.entrySet().stream()
-                .filter(entry -> entry.getValue().firstNeededFile() < file)
-                .map(Map.Entry::getKey)
-                .toList();
+    // ---- damage
+
+    /** What is needed to check the flushed batches on another thread, oldest file first. */
+    public List<FileCheck> checks() {
+        return files.values().stream().map(FileCheck::new).toList();
     }
 
     /**
-     * Drops the oldest files if the journal is larger than its limit and no group needs them. At twice the limit, it writes the entries that
-     * are still needed again, and drops the files, too. Call this after a {@link #flush}; it flushes, too.
+     * Has the file replaced, because its check has failed.
+     *
+     * @return false if that means nothing, because the file has left the journal or is about to
+     */
+    public boolean damaged(FileCheck check) {
+        return has(check) && old.damaged(check.file());
+    }
+
+    /** Whether the file is still a part of the journal. */
+    public boolean has(FileCheck check) {
+        return check.file().equals(files.get(check.file().number()));
+    }
+
+    /** Number of files in which damage was found since the start. Any thread. */
+    public long damagedFiles() {
+        return old.damagedFiles();
+    }
+
+    // ---- size and age
+
+    /** Size of all batches. */
+    long bytes() {
+        return files.values().stream().mapToLong(JournalFile::end).sum();
+    }
+
+    /**
+     * The groups whose checkpoints would free the older half of a full journal, or files that are too old or damaged. Also those that will
+     * soon be {@link GroupLog#isFull full}.
+     */
+    public List<UUID> groupsThatNeedOldFiles() {
+        return old.needing().stream().map(GroupLog::group).toList();
+    }
+
+    /**
+     * Lets files go that are too many, too old or damaged, and prepares the next one. Call this about once a second, after a {@link #flush}.
+     * It may flush, too; slow work is done on another thread.
      */
     public void shrink() throws IOException {
-        boolean isUrgent = files.size() > 2 * settings.filesMax();
-        for (int excess = files.size() - settings.filesMax(); excess > 0; excess--) {
-            long next = files.higherKey(files.firstKey());
-            List<GroupLog> needing = groups.values().stream()
-                    .filter(log -> log.firstNeededFile() < next)
-                    .toList();
-            if (!needing.isEmpty() && !(isUrgent && needing.stream().allMatch(this::mayCopy))) {
-                return;
-            }
-            for (GroupLog log : needing) {
-                log.writeAgain();
-                if (unflushedBytes() > COPIED_BYTES_PER_FLUSH) {
-                    flush();
-                }
-            }
-            flush();
-            seal();
-            if (files.tailMap(next).values().stream().allMatch(later -> later.end() == 0)) {
-                return; // earlier starts could not write, so only the oldest file has the votes
-            }
-            groups.values().forEach(log -> log.dropFilesBefore(next));
-            drop(files.pollFirstEntry().getValue());
+        checkUsable();
+        if (files.isEmpty()) {
+            return;
+        }
+        long nowMs = settings.nowMs();
+        spares.expire(nowMs);
+        JournalFile last = files.lastEntry().getValue();
+        if (!beginsNewFile && (last.isOlder(settings.fileAgeMsMax(), nowMs) || prepare(last))) {
+            endFile();
+        }
+        if (!old.shrink(nowMs)) {
+            endFile();
+            old.shrink(nowMs);
         }
     }
 
-    /**
-     * Whether the entries that a log needs may be written again. They must fit into memory together, and be a small part of the journal. A
-     * log that has not been opened since the start waits longer, because the group's checkpoint may have all its entries.
-     */
-    private boolean mayCopy(GroupLog log) {
-        long bytesMax = Math.min(
-                Math.max(settings.fileBytes(), settings.heldBytesMax()), files.size() * settings.fileBytes() / 4);
-        return log.neededBytes() <= bytesMax && (log.isOpen() || files.size() > 4 * settings.filesMax());
+    /** Has the next file prepared if flushes are small. Returns whether it should replace this one now. */
+    private boolean prepare(JournalFile last) {
+        long flushesOfFile = sequence - last.firstSequence();
+        if (settings.prepareAfterBytes() == 0 || last.end() >= flushesOfFile * LARGE_BATCH_BYTES) {
+            return false;
+        }
+        boolean isDue = last.end() >= (last.hasGrown() ? settings.prepareAfterBytes() : settings.fileBytes() / 2);
+        if (isDue) {
+            spares.prepareAfter(last);
+        }
+        return isDue && last.hasGrown() && !spares.isEmpty();
     }
 
-    private void drop(JournalFile file) throws IOException {
-        file.close();
-        // Writing over an existing file is faster than letting a new one grow.
-        if (unneeded.size() < settings.filesMax() / 2) {
-            Path kept = folder.resolve(file.number() + UNNEEDED);
-            Files.move(file.path(), kept);
-            unneeded.add(kept);
-        } else {
-            Files.delete(file.path());
-        }
-        // If a power failure restored this file but not the next one, the journal would have a gap.
-        DurableDirectory.force(folder);
+    /** Continues in a new file, and brings the votes there. */
+    private void endFile() throws IOException {
+        flush();
+        beginFile();
+        flush();
+        seal();
     }
 
     @Override
     public void close() throws IOException {
+        work.finish();
+        old.close();
         mark.close();
         for (JournalFile file : files.values()) {
             file.close();

@@ -4,13 +4,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A file of {@link Batch batches}, each at a multiple of {@link #ALIGNMENT}.
@@ -20,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalFile implements Closeable {
     static final int ALIGNMENT = 512;
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(16 << 10);
+    static final int PAGE_BYTES = 4096;
+    static final long NEVER = Long.MAX_VALUE;
 
+    private static final SecureRandom SALTS = new SecureRandom();
     private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9a-f]{16})-([0-9a-f]{16})\\.journal");
 
     private final long number;
@@ -33,6 +34,11 @@ final class JournalFile implements Closeable {
     private long end;
     /** Size of the file. */
     private long size;
+    /** Since when it has the bytes of entries; {@link #NEVER} if it has none. */
+    private long usedSinceMs = NEVER;
+
+    private boolean hasGrown;
+    private boolean isDamaged;
 
     private JournalFile(long number, long firstSequence, long salt, Path path) throws IOException {
         this.number = number;
@@ -44,31 +50,34 @@ final class JournalFile implements Closeable {
         this.size = channel.size();
     }
 
-    /**
-     * Creates a file. Its name is not on disk yet.
-     *
-     * @param unneeded a file to use for it; null if there is none
-     */
-    static JournalFile create(Path folder, long number, long firstSequence, long salt, @Nullable Path unneeded)
-            throws IOException {
-        Path path =
-                folder.resolve(String.format(Locale.ROOT, "%010d-%016x-%016x.journal", number, firstSequence, salt));
-        if (unneeded != null) {
-            Files.move(unneeded, path);
-        }
-        return new JournalFile(number, firstSequence, salt, path);
+    /** The name for a new file, with a new salt. */
+    static Path newPath(Path folder, long number, long firstSequence) {
+        return folder.resolve(
+                String.format(Locale.ROOT, "%010d-%016x-%016x.journal", number, firstSequence, SALTS.nextLong()));
     }
 
-    /** Opens an existing file. Returns null if the name is not that of a journal file. */
-    static @Nullable JournalFile open(Path path) throws IOException {
+    /** Returns 0 if the name is not that of a journal file. */
+    static long numberOf(Path path) {
         Matcher name = NAME.matcher(path.getFileName().toString());
-        return name.matches()
-                ? new JournalFile(
-                        Long.parseLong(name.group(1)),
-                        Long.parseUnsignedLong(name.group(2), 16),
-                        Long.parseUnsignedLong(name.group(3), 16),
-                        path)
-                : null;
+        return name.matches() ? Long.parseLong(name.group(1)) : 0;
+    }
+
+    /**
+     * Opens a file, which is created if it does not exist.
+     *
+     * @param named its name in the journal
+     * @param path where it is
+     */
+    static JournalFile open(Path named, Path path) throws IOException {
+        Matcher name = NAME.matcher(named.getFileName().toString());
+        if (!name.matches()) {
+            throw new IllegalArgumentException(named + " is not the name of a journal file");
+        }
+        return new JournalFile(
+                Long.parseLong(name.group(1)),
+                Long.parseUnsignedLong(name.group(2), 16),
+                Long.parseUnsignedLong(name.group(3), 16),
+                path);
     }
 
     long number() {
@@ -104,6 +113,51 @@ final class JournalFile implements Closeable {
         return size;
     }
 
+    /** Whether it has had the bytes of entries for this long. */
+    boolean isOlder(long ageMs, long nowMs) {
+        if (usedSinceMs == NEVER) {
+            return false;
+        }
+        usedAt(nowMs); // in case the clock was set back
+        return nowMs - usedSinceMs >= ageMs;
+    }
+
+    boolean isUsed() {
+        return usedSinceMs != NEVER;
+    }
+
+    void usedAt(long timeMs) {
+        usedSinceMs = Math.min(usedSinceMs, timeMs);
+    }
+
+    /** Whether a batch has made the file larger. */
+    boolean hasGrown() {
+        return hasGrown;
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    void damaged() {
+        isDamaged = true;
+    }
+
+    /** Writes the batch with one call, flushes it, and clears it. */
+    void append(Batch batch, long sequence) throws IOException {
+        ByteBuffer bytes = batch.finish(salt, sequence);
+        long batchEnd = end + bytes.limit();
+        int restOfPage = (int) (-batchEnd & (PAGE_BYTES - 1));
+        if (batchEnd + restOfPage <= size) {
+            batch.pad(restOfPage); // to write a part of a page that is not cached, the kernel first reads it
+        }
+        hasGrown |= batchEnd > size;
+        write(bytes, end);
+        force();
+        endsAt(batchEnd);
+        batch.clear();
+    }
+
     void write(ByteBuffer bytes, long position) throws IOException {
         long at = position;
         while (bytes.hasRemaining()) {
@@ -112,13 +166,9 @@ final class JournalFile implements Closeable {
         size = Math.max(size, at);
     }
 
-    /** If the file ends before this position, adds so many zeros. */
-    void grow(long position, int bytes) throws IOException {
-        if (position > size) {
-            for (int left = bytes; left > 0; left -= ZEROS.capacity()) {
-                write(ZEROS.slice(0, Math.min(left, ZEROS.capacity())), size);
-            }
-        }
+    /** Removes what follows the last batch, such as the entries of an earlier use. Any thread, when the file is not continued. */
+    void cut() throws IOException {
+        channel.truncate(end);
     }
 
     /** Fills the buffer as far as the file reaches. */

@@ -72,6 +72,10 @@ final class JournalModel {
             assertThat(log.votedFor()).isEqualTo(expected.votedFor);
             assertThat(log.start()).isLessThanOrEqualTo(expected.checkpoint);
             assertThat(log.last()).isEqualTo(expected.last());
+            assertThat(log.neededBytes())
+                    .isEqualTo(expected.entries.stream()
+                            .mapToLong(entry -> Batch.ENTRY_BYTES + entry.length())
+                            .sum());
             for (long index = expected.checkpoint + 1; index <= expected.last(); index++) {
                 LogEntry entry = log.read(index);
                 byte[] data = new byte[entry.data().remaining()];

@@ -9,7 +9,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -53,12 +56,21 @@ class JournalSimulationTest {
         private JournalModel flushed = new JournalModel();
         private int incomplete;
         private int number;
+        private long nowMs = System.currentTimeMillis();
+        /** Work on files that has not begun yet. */
+        private final Queue<Runnable> work = new ArrayDeque<>();
 
         Run(long seed, Path folder) throws IOException {
             this.random = new SplittableRandom(seed);
             this.folder = folder;
             this.settings = new JournalSettings(
-                    1000 + random.nextInt(8000), random.nextInt(2) * 2000, 2 + random.nextInt(4), random.nextInt(2000));
+                    1000 + random.nextInt(8000),
+                    random.nextInt(2) * 2000,
+                    2 + random.nextInt(4),
+                    random.nextInt(2000),
+                    1 << 20,
+                    Duration.ofSeconds(10 + random.nextInt(200)),
+                    () -> nowMs);
             for (int i = 0; i < ids.length; i++) {
                 ids[i] = new UUID(i, -i);
             }
@@ -66,8 +78,15 @@ class JournalSimulationTest {
         }
 
         private void open() throws IOException {
-            journal = Journal.open(folder, settings);
+            journal = Journal.open(folder, settings, work::add);
             model.checkOpened(journal);
+        }
+
+        private void close() throws IOException {
+            while (!work.isEmpty()) {
+                work.remove().run();
+            }
+            journal.close();
         }
 
         void run(int steps) throws IOException {
@@ -81,14 +100,22 @@ class JournalSimulationTest {
                 if (random.nextInt(5) == 0) {
                     flush();
                 }
+                if (random.nextInt(3) == 0 && !work.isEmpty()) {
+                    work.remove().run();
+                }
+                if (random.nextInt(10) == 0) {
+                    nowMs += random.nextInt(5000);
+                    flush();
+                    journal.shrink();
+                }
                 if (random.nextInt(10) == 0) {
                     model.check(journal);
                 }
             }
             flush();
-            journal.close();
+            close();
             open();
-            journal.close();
+            close();
             delete();
         }
 
@@ -199,7 +226,7 @@ class JournalSimulationTest {
             } else {
                 model = flushed.copy();
             }
-            journal.close();
+            close();
             open();
             flushed = model.copy();
         }

@@ -30,7 +30,7 @@ class JournalTest {
     }
 
     private Journal open() throws IOException {
-        Journal journal = Journal.open(folder, SETTINGS);
+        Journal journal = Journal.open(folder, SETTINGS, Runnable::run);
         journal.group(A).open(0, 0);
         journal.group(B).open(0, 0);
         return journal;
@@ -247,7 +247,7 @@ class JournalTest {
     @Test
     void shouldKeepEntriesThatAreNeededWhenFilesAreDropped() throws IOException {
         JournalSettings small = new JournalSettings(2000, 0, 3, 100);
-        try (Journal journal = Journal.open(folder, small)) {
+        try (Journal journal = Journal.open(folder, small, Runnable::run)) {
             journal.group(A).open(0, 0);
             journal.group(B).open(0, 0);
             journal.group(A).vote(7, "n1");
@@ -263,7 +263,7 @@ class JournalTest {
         try (var files = Files.list(folder)) {
             assertThat(files.count()).isLessThanOrEqualTo(8);
         }
-        try (Journal journal = Journal.open(folder, small)) {
+        try (Journal journal = Journal.open(folder, small, Runnable::run)) {
             journal.group(A).open(0, 0);
             journal.group(B).open(100, 1);
             assertThat(entries(journal, A)).containsExactly("needed");
@@ -276,14 +276,14 @@ class JournalTest {
     @Test
     void shouldNotCopyLogsThatAreNotOpenYet() throws IOException {
         JournalSettings small = new JournalSettings(1000, 0, 2, 100);
-        try (Journal journal = Journal.open(folder, small)) {
+        try (Journal journal = Journal.open(folder, small, Runnable::run)) {
             journal.group(A).open(0, 0);
             for (int i = 1; i <= 6; i++) {
                 journal.group(A).append(1, false, data("x".repeat(900)));
                 journal.flush();
             }
         }
-        try (Journal journal = Journal.open(folder, small)) {
+        try (Journal journal = Journal.open(folder, small, Runnable::run)) {
             journal.shrink();
             assertThat(journal.flushes()).isZero();
             journal.group(A).open(6, 1);
@@ -300,7 +300,7 @@ class JournalTest {
     @Test
     void shouldKeepAGroupWithoutVotesWhenFilesAreDropped() throws IOException {
         JournalSettings small = new JournalSettings(2000, 0, 3, 100);
-        try (Journal journal = Journal.open(folder, small)) {
+        try (Journal journal = Journal.open(folder, small, Runnable::run)) {
             journal.group(A).open(0, 0);
             journal.group(A).vote(0, null);
             journal.flush();
@@ -314,14 +314,14 @@ class JournalTest {
             }
             assertThat(first).doesNotExist();
         }
-        try (Journal journal = Journal.open(folder, small)) {
+        try (Journal journal = Journal.open(folder, small, Runnable::run)) {
             assertThat(journal.groups()).contains(A);
         }
     }
 
     @Test
     void shouldNameGroupsThatNeedOldFiles() throws IOException {
-        try (Journal journal = Journal.open(folder, new JournalSettings(1000, 0, 4, 100))) {
+        try (Journal journal = Journal.open(folder, new JournalSettings(1000, 0, 4, 100), Runnable::run)) {
             journal.group(A).open(0, 0);
             journal.group(B).open(0, 0);
             journal.group(A).append(1, false, data("old"));
@@ -337,31 +337,13 @@ class JournalTest {
     }
 
     @Test
-    void shouldNameAGroupThatKeepsTheJournalGrowing() throws IOException {
-        try (Journal journal = Journal.open(folder, new JournalSettings(1000, 0, 4, 100))) {
-            journal.group(A).open(0, 0);
-            journal.group(B).open(0, 0);
-            journal.group(A).append(1, false, data("x".repeat(5000))); // too much to be written again
-            journal.flush();
-            assertThat(journal.groupsThatBlockShrinking()).isEmpty();
-            for (int i = 1; i <= 60; i++) {
-                journal.group(B).append(1, false, data("x".repeat(500)));
-                journal.flush();
-                journal.group(B).checkpointed(i);
-                journal.shrink();
-            }
-            assertThat(journal.groupsThatBlockShrinking()).containsExactly(A);
-        }
-    }
-
-    @Test
     void shouldRefuseALogThatBeginsAfterTheCheckpoint() throws IOException {
         try (Journal journal = open()) {
             journal.group(A).reset(10, 2);
             journal.group(A).append(2, false, data("eleven"));
             journal.flush();
         }
-        try (Journal journal = Journal.open(folder, SETTINGS)) {
+        try (Journal journal = Journal.open(folder, SETTINGS, Runnable::run)) {
             assertThatThrownBy(() -> journal.group(A).open(9, 2)).isInstanceOf(DamagedLogException.class);
         }
     }

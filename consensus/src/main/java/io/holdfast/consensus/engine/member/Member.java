@@ -426,6 +426,9 @@ public final class Member {
     }
 
     private void append(String from, Message.Append message) {
+        if (store.isFull(log.commit())) {
+            return; // as if the message was lost: the leader asks again
+        }
         long hint = log.accept(message);
         if (hint >= 0) {
             out.sendFlushed(from, new Message.Mismatch(term, message.previousIndex(), hint));

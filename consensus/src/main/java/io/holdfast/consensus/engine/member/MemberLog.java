@@ -28,6 +28,11 @@ public interface MemberLog {
     /** The changes of members among the entries after this index, by index. */
     SortedMap<Long, Members> membersAfter(long index);
 
+    /** Whether the log takes no entries of a leader until the member has a newer checkpoint. */
+    default boolean isFull(long commit) {
+        return false;
+    }
+
     /** Adds the entry that follows the last one. */
     void append(Entry entry);
 
