@@ -1,7 +1,5 @@
 package io.holdfast.node.monitor;
 
-import com.google.common.util.concurrent.ListenableFuture;
-import io.grpc.Channel;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
@@ -15,14 +13,10 @@ import io.holdfast.v1.ListBacklogsResponse;
 import io.holdfast.v1.MetricServiceGrpc;
 import io.holdfast.v1.NodeMetricHistory;
 import io.holdfast.v1.ResourceType;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** Measures the metrics of this node regularly, and answers MetricService for all nodes. Any thread. */
 public final class MonitorServices implements AutoCloseable {
@@ -51,7 +45,7 @@ public final class MonitorServices implements AutoCloseable {
     private CompletableFuture<GetMetricHistoryResponse> getMetricHistory(
             RequestContext context, GetMetricHistoryRequest request) {
         long afterMs = request.hasAfter() ? Headers.millis(request.getAfter()) : Long.MIN_VALUE;
-        return ofEachNode(
+        return node.forwarder().runOnEach(
                         context,
                         () -> GetMetricHistoryResponse.newBuilder()
                                 .addNodes(history.after(afterMs).toBuilder()
@@ -73,7 +67,7 @@ public final class MonitorServices implements AutoCloseable {
     }
 
     private CompletableFuture<ListBacklogsResponse> listBacklogs(RequestContext context, ListBacklogsRequest request) {
-        return ofEachNode(
+        return node.forwarder().runOnEach(
                         context,
                         () -> localBacklogs(context, request),
                         other -> MetricServiceGrpc.newFutureStub(other)
@@ -100,35 +94,6 @@ public final class MonitorServices implements AutoCloseable {
                     answer, node.state(), isAsked.and(topic -> maySee.test(ResourceType.RESOURCE_TYPE_TOPIC, topic)));
         }
         return answer.build();
-    }
-
-    /**
-     * Asks all nodes of the cluster.
-     *
-     * @param failed what stands for the answer of a node that fails
-     * @return answers by node id; only the one of this node if another node asks
-     */
-    private <T> CompletableFuture<Map<Integer, T>> ofEachNode(
-            RequestContext context,
-            Supplier<T> local,
-            Function<Channel, ListenableFuture<T>> remote,
-            Function<Throwable, T> failed) {
-        Map<Integer, CompletableFuture<T>> answers = new TreeMap<>();
-        node.state().image().nodes().keySet().forEach(id -> {
-            if (id == node.state().nodeId() || !context.isForwarded()) {
-                answers.put(
-                        id,
-                        node.forwarder()
-                                .runOn(context, id, () -> CompletableFuture.completedFuture(local.get()), remote)
-                                .exceptionally(failed));
-            }
-        });
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-                .thenApply(ok -> {
-                    Map<Integer, T> done = new TreeMap<>();
-                    answers.forEach((id, answer) -> done.put(id, answer.join()));
-                    return done;
-                });
     }
 
     @Override

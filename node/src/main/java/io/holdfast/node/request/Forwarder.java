@@ -28,6 +28,7 @@ import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -106,6 +107,34 @@ public final class Forwarder {
                                         "start node " + node + ", or look at its log: it does not answer ("
                                                 + status.getStatus().getCode() + ")")
                                 : FutureFailures.of(failure)));
+    }
+
+    /**
+     * Runs on all nodes of the cluster.
+     *
+     * @param failed what stands for the answer of a node that fails
+     * @return answers by node id; only the one of this node if another node asks
+     */
+    public <T> CompletableFuture<Map<Integer, T>> runOnEach(
+            RequestContext context,
+            Supplier<T> local,
+            Function<Channel, ListenableFuture<T>> remote,
+            Function<Throwable, T> failed) {
+        Map<Integer, CompletableFuture<T>> answers = new TreeMap<>();
+        state.image().nodes().keySet().forEach(id -> {
+            if (id == state.nodeId() || !context.isForwarded()) {
+                answers.put(
+                        id,
+                        runOn(context, id, () -> CompletableFuture.completedFuture(local.get()), remote)
+                                .exceptionally(failed));
+            }
+        });
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenApply(ok -> {
+                    Map<Integer, T> done = new TreeMap<>();
+                    answers.forEach((id, answer) -> done.put(id, answer.join()));
+                    return done;
+                });
     }
 
     /** Runs here, and retries while the failure is temporary. */
