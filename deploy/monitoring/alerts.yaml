@@ -41,6 +41,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} refuses writes because too many are in progress; clients retry"
+      - alert: HoldfastOutgrownRatis
+        expr: holdfast_ratis_outgrown > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has more busy partitions than Ratis serves well"
+          description: "See: holdfast doctor, holdfast cluster engine shared --plan"
       - alert: HoldfastQueueStalls
         expr: rate(holdfast_queue_stalls_total[10m]) > 0
         for: 10m

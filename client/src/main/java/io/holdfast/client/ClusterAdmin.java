@@ -2,9 +2,11 @@ package io.holdfast.client;
 
 import io.holdfast.client.grpc.ClusterMessages;
 import io.holdfast.client.grpc.CommonMessages;
+import io.holdfast.client.grpc.EngineMessages;
 import io.holdfast.client.grpc.MetricMessages;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.DescribeClusterRequest;
+import io.holdfast.v1.DescribeEngineRequest;
 import io.holdfast.v1.GetMetricHistoryRequest;
 import io.holdfast.v1.GetScrubStatusRequest;
 import io.holdfast.v1.ListBacklogsRequest;
@@ -13,6 +15,7 @@ import io.holdfast.v1.ListEventsRequest;
 import io.holdfast.v1.MetricServiceGrpc;
 import io.holdfast.v1.RaiseFeatureLevelRequest;
 import io.holdfast.v1.ScrubServiceGrpc;
+import io.holdfast.v1.SetEngineRequest;
 import io.holdfast.v1.SetNodeStateRequest;
 import io.holdfast.v1.StartScrubRequest;
 import java.time.Duration;
@@ -90,6 +93,43 @@ public final class ClusterAdmin {
                 RaiseFeatureLevelRequest.newBuilder().setPlanOnly(planOnly).build();
         return ClusterMessages.featureLevels(
                 calls.repeat(ClusterServiceGrpc::newBlockingStub, service -> service.raiseFeatureLevel(request)));
+    }
+
+    /** The engine of the partitions, how far a move to it is, and whether the load has outgrown Ratis. */
+    public EngineStatus engine() {
+        DescribeEngineRequest request = DescribeEngineRequest.getDefaultInstance();
+        return EngineMessages.status(
+                calls.repeat(ClusterServiceGrpc::newBlockingStub, service -> service.describeEngine(request)));
+    }
+
+    /**
+     * Moves all partitions to an engine, also back in the middle of a move. The cluster moves them in the background: {@link #engine()}
+     * shows how many are left.
+     *
+     * @throws HoldfastException INVALID_REQUEST if {@link #planEngine} has an obstacle
+     */
+    public EnginePlan setEngine(Engine engine) {
+        return setEngine(engine, SetEngineRequest.newBuilder());
+    }
+
+    /**
+     * The same as {@link #setEngine}, in spite of obstacles.
+     *
+     * @throws HoldfastException INVALID_REQUEST if the feature level is too low
+     */
+    public EnginePlan forceEngine(Engine engine) {
+        return setEngine(engine, SetEngineRequest.newBuilder().setForce(true));
+    }
+
+    /** What {@link #setEngine} would do. Changes nothing. */
+    public EnginePlan planEngine(Engine engine) {
+        return setEngine(engine, SetEngineRequest.newBuilder().setPlanOnly(true));
+    }
+
+    private EnginePlan setEngine(Engine engine, SetEngineRequest.Builder how) {
+        SetEngineRequest request = how.setEngine(EngineMessages.toProto(engine)).build();
+        return EngineMessages.plan(
+                calls.repeat(ClusterServiceGrpc::newBlockingStub, service -> service.setEngine(request)));
     }
 
     /**

@@ -75,7 +75,7 @@ final class NodeServices {
         TransactionGate transactions =
                 steps.started("transactions", new TransactionServices(node)).gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
-        AdminServices.add(node, log.appends(), groups.metadata, base.channels, base.disk);
+        steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
         UserOperations.add(node);
         ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
         steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates));

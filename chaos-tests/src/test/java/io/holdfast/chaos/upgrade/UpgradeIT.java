@@ -13,6 +13,7 @@ import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
+import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
@@ -101,6 +102,11 @@ class UpgradeIT {
                 .hasMessageContainingAll("feature level 2", "holdfast cluster upgrade");
         assertThatThrownBy(() -> client.newTransactionalProducer("too-early"))
                 .hasMessageContainingAll("a transaction needs feature level 2", "holdfast cluster upgrade");
+        Engine other = client.cluster().engine().engine() == Engine.RATIS ? Engine.SHARED : Engine.RATIS;
+        assertThat(client.cluster().planEngine(other).obstacles())
+                .anyMatch(obstacle -> obstacle.problem().contains("needs feature level 2"));
+        assertThatThrownBy(() -> client.cluster().forceEngine(other))
+                .hasMessageContainingAll("changing the engine needs feature level 2", "holdfast cluster upgrade");
         assertThat(useKafka("at-level-1")).isEmpty();
         assertThat(client.topics().get("at-level-1").config().partitioner()).isNotEqualTo(Partitioner.KAFKA);
 

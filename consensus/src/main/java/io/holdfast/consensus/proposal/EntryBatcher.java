@@ -139,6 +139,11 @@ public final class EntryBatcher implements EntryProposer {
         return appends.isEmpty() && entriesInFlight == 0;
     }
 
+    /** Whether appends wait because other partitions have as many entries in flight as the node allows. */
+    public synchronized boolean awaitsTurn() {
+        return awaitsTurn;
+    }
+
     /** Refuses the waiting appends. None of them was proposed. */
     public void refuseWaiting(Refusal refusal) {
         List<Pending> all;

@@ -6,17 +6,23 @@ import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.NodeContext;
 
 /** Adds the services for topics, routes and the cluster. */
-public final class AdminServices {
-    private AdminServices() {}
+public final class AdminServices implements AutoCloseable {
+    private final EngineWatch engine;
 
-    public static void add(
+    public AdminServices(
             NodeContext node,
             AppendValidator appends,
             MetadataReplica metadata,
             NodeChannels channels,
             DiskFacts disk) {
+        engine = new EngineWatch(node, disk);
         node.api().add(new TopicOperations(node, appends).service());
         node.api().add(new RouteOperations(node).service());
-        node.api().add(new ClusterOperations(node, metadata, channels, disk).service());
+        node.api().add(new ClusterOperations(node, metadata, channels, disk, engine).service());
+    }
+
+    @Override
+    public void close() {
+        engine.close();
     }
 }

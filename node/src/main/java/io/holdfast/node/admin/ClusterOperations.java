@@ -44,15 +44,17 @@ public final class ClusterOperations {
     private final ClusterState state;
     private final MetadataClient client;
     private final ClusterReport report;
+    private final EngineOperations engine;
     private final Headers headers;
     private final AccessControl access;
     private final Forwarder forwarder;
     private final ScheduledExecutorService timer;
 
-    ClusterOperations(NodeContext node, MetadataReplica metadata, NodeChannels channels, DiskFacts disk) {
+    ClusterOperations(NodeContext node, MetadataReplica metadata, NodeChannels channels, DiskFacts disk, EngineWatch watch) {
         this.state = node.state();
         this.client = node.metadata();
         this.report = new ClusterReport(state, metadata, channels, disk, node.headers());
+        this.engine = new EngineOperations(node, watch);
         this.headers = node.headers();
         this.access = node.access();
         this.forwarder = node.forwarder();
@@ -65,6 +67,8 @@ public final class ClusterOperations {
                 .unary(ClusterServiceGrpc.getDescribeClusterMethod(), this::describeCluster)
                 .unary(ClusterServiceGrpc.getSetNodeStateMethod(), this::setNodeState)
                 .unary(ClusterServiceGrpc.getRaiseFeatureLevelMethod(), this::raiseFeatureLevel)
+                .unary(ClusterServiceGrpc.getDescribeEngineMethod(), engine::describe)
+                .unary(ClusterServiceGrpc.getSetEngineMethod(), engine::set)
                 .unary(ClusterServiceGrpc.getListEventsMethod(), this::listEvents)
                 .build();
     }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** How many topics and partitions a cluster has, and how many partitions lack replicas because nodes do not answer. */
 final class PartitionCounts {
-    private static final int EXAMPLES_MAX = 10;
+    static final int EXAMPLES_MAX = 10;
 
     private final PartitionSample.Builder unavailable = PartitionSample.newBuilder();
     private final PartitionSample.Builder underReplicated = PartitionSample.newBuilder();

@@ -201,6 +201,8 @@ final class AccessTable {
         put(ClusterServiceGrpc.getListEventsMethod(), cluster(ACTION_DESCRIBE));
         put(ClusterServiceGrpc.getSetNodeStateMethod(), cluster(ACTION_OPERATE));
         put(ClusterServiceGrpc.getRaiseFeatureLevelMethod(), cluster(ACTION_OPERATE));
+        put(ClusterServiceGrpc.getDescribeEngineMethod(), cluster(ACTION_DESCRIBE));
+        put(ClusterServiceGrpc.getSetEngineMethod(), cluster(ACTION_OPERATE));
         put(ScrubServiceGrpc.getGetScrubStatusMethod(), cluster(ACTION_DESCRIBE));
         put(ScrubServiceGrpc.getStartScrubMethod(), cluster(ACTION_OPERATE));
         put(MetricServiceGrpc.getGetMetricHistoryMethod(), cluster(ACTION_DESCRIBE));
