@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import io.holdfast.client.ClusterAdmin;
 import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ClusterEvent;
+import io.holdfast.client.EngineStatus;
 import io.holdfast.client.FeatureLevels;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -22,11 +23,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        subcommands = {MetricsCommand.class, BacklogsCommand.class},
+        subcommands = {MetricsCommand.class, BacklogsCommand.class, EngineCommand.class},
         addMethodSubcommands = false,
-        description = "Shows the state, the load and the events of the cluster, and completes upgrades.")
+        description = "Shows the state, the load and the events of the cluster, changes its engine, and completes upgrades.")
 final class ClusterCommand implements Runnable {
     private static final Duration EVENT_WAIT = Duration.ofSeconds(3);
+    private static final int ENGINE_MOVES_LEVEL = 2;
 
     @CommandLine.Spec
     CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
@@ -53,7 +55,7 @@ final class ClusterCommand implements Runnable {
                     + " topics, "
                     + cluster.partitions() + " partitions, metadata leader "
                     + (cluster.metadataLeader() == 0 ? "none" : "node " + cluster.metadataLeader())
-                    + ", feature level " + cluster.featureLevel());
+                    + ", feature level " + cluster.featureLevel() + move(admin, cluster));
             boolean healthy = cluster.metadataLeader() != 0;
             Table nodes = new Table(
                     "NODE",
@@ -107,6 +109,15 @@ final class ClusterCommand implements Runnable {
             }
             return healthy ? 0 : Main.EXIT_FAILED;
         }
+    }
+
+    /** The progress of a move to another engine; empty if there is none. */
+    private static String move(ClusterAdmin admin, ClusterDescription cluster) {
+        if (cluster.featureLevel() < ENGINE_MOVES_LEVEL) {
+            return "";
+        }
+        EngineStatus engine = admin.engine();
+        return engine.left() == 0 ? "" : "; " + EngineText.progress(engine);
     }
 
     @Command(

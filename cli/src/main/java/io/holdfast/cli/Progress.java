@@ -28,10 +28,15 @@ public final class Progress {
 
     /** Ends the line with this text. */
     public synchronized void done(String text) {
+        clear();
+        Output.error(text);
+    }
+
+    /** Removes the line from a terminal, to make room for other output. */
+    synchronized void clear() {
         if (terminal) {
             Output.errorText("\r" + " ".repeat(width) + "\r");
             width = 0;
         }
-        Output.error(text);
     }
 }

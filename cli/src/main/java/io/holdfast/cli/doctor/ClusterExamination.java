@@ -54,6 +54,7 @@ final class ClusterExamination {
         replicas();
         statuses.stream().filter(node -> views.containsKey(node.id())).forEach(this::stateTables);
         copies();
+        new EngineExamination(findings).run(client.cluster());
         List<Topic> topics = client.topics().list();
         topics(topics);
         queueGroups();
