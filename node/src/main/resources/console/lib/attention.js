@@ -1,3 +1,4 @@
+import { engineAttention } from './engine.js';
 import { bytes, count, counted, percent } from './format.js';
 
 const DISK_USED_MAX = 0.85;
@@ -8,15 +9,16 @@ const NAMES_MAX = 3;
  *
  * @param {object} what as the API describes it
  * @param {object} what.cluster
+ * @param {import('./engine.js').Status} what.engine
  * @param {object[]} what.backlogs of all groups
  * @param {object[]} what.consumerGroups
  * @param {object[]} what.queueGroups
  * @param {import('./history.js').History} what.history
  * @returns {{isBad: boolean, text: string, advice: string, link?: string}[]}
  */
-export function attention({ cluster, backlogs, consumerGroups, queueGroups, history }) {
-  const found = [...nodes(cluster), ...disks(history), ...partitions(cluster), ...parked(backlogs), ...deadLetters(backlogs),
-    ...idle(backlogs, consumerGroups), ...paused(backlogs, queueGroups)];
+export function attention({ cluster, engine, backlogs, consumerGroups, queueGroups, history }) {
+  const found = [...nodes(cluster), ...disks(history), ...partitions(cluster), ...engineAttention(engine), ...parked(backlogs),
+    ...deadLetters(backlogs), ...idle(backlogs, consumerGroups), ...paused(backlogs, queueGroups)];
   return found.sort((a, b) => Number(b.isBad) - Number(a.isBad));
 }
 

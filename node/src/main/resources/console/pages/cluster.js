@@ -2,6 +2,7 @@ import { allowed } from '../lib/access.js';
 import { get, path, post } from '../lib/api.js';
 import { holdfast } from '../lib/command.js';
 import { ask } from '../lib/dialog.js';
+import { engineSection } from '../lib/engine.js';
 import { bytes, count, counted, percent, time, words } from '../lib/format.js';
 import { History } from '../lib/history.js';
 import { html, nothing } from '../lib/html.js';
@@ -14,12 +15,13 @@ const MOVES_SHOWN = 50;
 export default function open(page) {
   const history = new History();
   let cluster;
+  let engine;
   let scrubs = new Map();
   let events = [];
   let may = {};
 
   const reload = page.every(4, async (signal) => {
-    [cluster] = await Promise.all([get('/v1/cluster', {}, signal), history.load(signal)]);
+    [cluster, engine] = await Promise.all([get('/v1/cluster', {}, signal), get('/v1/cluster/engine', {}, signal), history.load(signal)]);
     const up = cluster.nodes.filter((one) => one.reachable);
     scrubs = new Map(await Promise.all(up.map(async ({ node }) => [node.nodeId, (await get(`/v1/cluster/nodes/${node.nodeId}/scrub`, {}, signal)).status])));
   });
@@ -49,6 +51,7 @@ export default function open(page) {
       ${may.operate ? html`<button @click=${() => scrub(cluster.nodes, reload)}>Check all data</button>` : nothing}</div>
     <p class="lead">Feature level ${cluster.featureLevel}. Node ${cluster.header.nodeId}, which shows this page, started ${time(cluster.facts.started)}.</p>
     ${table('Nodes', columns, cluster.nodes, ({ node }) => node.nodeId)}
+    ${engineSection(engine, may.operate, reload)}
     <h2>Events</h2>
     ${events.length === 0 ? empty('Nothing has happened yet.')
     : html`<ol class="events">${events.toReversed().map((event) => html`<li>${time(event.time)}<span>${event.text}</span></li>`)}</ol>`}`));

@@ -14,13 +14,14 @@ const ATTENTION_SHOWN = 10;
 export default function open(page) {
   const history = new History();
   let cluster;
+  let engine;
   let backlogs = [];
   let events = [];
   let consumerGroups = [];
   let queueGroups = [];
 
   page.every(5, async (signal) => {
-    [cluster] = await Promise.all([get('/v1/cluster', {}, signal), history.load(signal)]);
+    [cluster, engine] = await Promise.all([get('/v1/cluster', {}, signal), get('/v1/cluster/engine', {}, signal), history.load(signal)]);
   });
   page.every(10, async (signal) => {
     backlogs = await list('/v1/backlogs', 'backlogs', {}, signal);
@@ -33,7 +34,7 @@ export default function open(page) {
 
   page.show(() => (cluster ? html`
     <h1>Overview</h1>
-    ${summary(attention({ cluster, backlogs, consumerGroups, queueGroups, history }))}
+    ${summary(attention({ cluster, engine, backlogs, consumerGroups, queueGroups, history }))}
     <section class="figures" aria-label="Now">
       ${figure('Records written', perSecond(history.sum('append_records_per_second')))}
       ${figure('Bytes written', `${bytes(history.sum('append_bytes_per_second'))}/s`)}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.Main;
 import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.Engine;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.Message;
@@ -106,6 +107,7 @@ class ConsoleIT extends HealthyCluster {
         "schedule, jobs, Records, produced for later",
         "schedule/jobs, later, in 23 h, Cancel",
         "cluster, Check all data, Drain, joined",
+        "cluster, Engine, The partitions run on, Move to",
         "access, Check a permission, administrator, No permissions yet",
     })
     void shouldShowEachPage(String page, String first, String second, String third) {
@@ -155,6 +157,16 @@ class ConsoleIT extends HealthyCluster {
         browser.go(page);
         browser.click(button);
         checkCommand(command);
+        browser.click("Cancel");
+    }
+
+    @Test
+    void shouldShowThePlanOfAMoveToTheOtherEngine() {
+        boolean isOnRatis = client.cluster().engine().engine() == Engine.RATIS;
+        browser.go("cluster");
+        browser.click(isOnRatis ? "Move to the shared engine" : "Move to Ratis");
+        browser.see("accepts no writes for about a second");
+        checkCommand(isOnRatis ? "cluster engine shared" : "cluster engine ratis");
         browser.click("Cancel");
     }
 
