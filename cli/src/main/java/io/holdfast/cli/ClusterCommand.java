@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         subcommands = {MetricsCommand.class, BacklogsCommand.class, EngineCommand.class},
         addMethodSubcommands = false,
-        description = "Shows the state, the load and the events of the cluster, changes its engine, and completes upgrades.")
+        description =
+                "Shows the state, the load and the events of the cluster, changes its engine, and completes upgrades.")
 final class ClusterCommand implements Runnable {
     private static final Duration EVENT_WAIT = Duration.ofSeconds(3);
     private static final int ENGINE_MOVES_LEVEL = 2;

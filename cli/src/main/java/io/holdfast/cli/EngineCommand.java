@@ -107,7 +107,9 @@ final class EngineCommand implements Callable<Integer> {
         while (true) {
             EngineStatus status = status(admin, progress);
             // A node that was down can still name the earlier engine. A plan has the current metadata.
-            if (status.engine() == wanted ? status.left() == 0 : admin.planEngine(wanted).before() != wanted) {
+            if (status.engine() == wanted
+                    ? status.left() == 0
+                    : admin.planEngine(wanted).before() != wanted) {
                 progress.clear();
                 return status;
             }

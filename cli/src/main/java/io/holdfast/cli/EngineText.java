@@ -33,7 +33,11 @@ public final class EngineText {
         Table nodes = new Table("NODE", "ON RATIS", "ON SHARED", "BUSY", "RATIS OPEN-MAX");
         status.nodes()
                 .forEach(node -> nodes.row(
-                        node.nodeId(), node.ratisReplicas(), node.sharedReplicas(), node.busyReplicas(), node.openMax()));
+                        node.nodeId(),
+                        node.ratisReplicas(),
+                        node.sharedReplicas(),
+                        node.busyReplicas(),
+                        node.openMax()));
         nodes.print();
         Output.lines(waits(status));
         EngineFinding outgrown = status.outgrown();
@@ -52,7 +56,8 @@ public final class EngineText {
             lines.add("would move " + plan.partitions() + " partitions from " + name(plan.before()) + " to "
                     + name(wanted));
         } else if (plan.partitions() > 0) {
-            lines.add("the cluster already moves to " + name(wanted) + ": " + plan.partitions() + " partitions are left");
+            lines.add(
+                    "the cluster already moves to " + name(wanted) + ": " + plan.partitions() + " partitions are left");
         } else {
             lines.add("nothing would move: all partitions are on " + name(wanted));
         }

@@ -3,6 +3,8 @@ package io.holdfast.chaos.scenario;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.environment.Environment;
+import io.holdfast.client.Engine;
+import io.holdfast.client.EngineStatus;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.NodeState;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /** What the cluster says of itself, waited for: while it is hurt it may not say it at once. */
 final class ClusterView {
@@ -132,6 +135,52 @@ final class ClusterView {
                 "node " + node + " to be out of the cluster",
                 MOVE_PATIENCE,
                 () -> client.cluster().describe().nodes().stream().noneMatch(one -> one.id() == node));
+    }
+
+    Engine engine() {
+        return awaitEngine("the engine", status -> true).engine();
+    }
+
+    void setEngine(Engine engine) {
+        await("the start of a move to " + engine, ASK_PATIENCE, () -> {
+            client.cluster().forceEngine(engine);
+            return true;
+        });
+    }
+
+    void awaitSomeOn(Engine engine) {
+        awaitEngine(
+                "a replica on " + engine,
+                status -> status.nodes().stream().anyMatch(node -> replicasOn(engine, node) > 0));
+    }
+
+    /** Asks the nodes for their replicas, so that a move that changes only the metadata does not pass. */
+    void awaitAllOn(Engine engine, int nodes) {
+        Predicate<EngineStatus.NodeLoad> hasMoved = node -> replicasOn(engine, node) > 0
+                && replicasOn(engine, node) == node.ratisReplicas() + node.sharedReplicas();
+        awaitEngine(
+                "all replicas on " + engine,
+                status -> status.engine() == engine
+                        && status.left() == 0
+                        && status.nodes().stream().filter(hasMoved).count() == nodes);
+    }
+
+    private static int replicasOn(Engine engine, EngineStatus.NodeLoad node) {
+        return engine == Engine.RATIS ? node.ratisReplicas() : node.sharedReplicas();
+    }
+
+    private EngineStatus awaitEngine(String what, Predicate<EngineStatus> isReached) {
+        AtomicReference<EngineStatus> last = new AtomicReference<>();
+        try {
+            await(what, MOVE_PATIENCE, () -> {
+                EngineStatus status = client.cluster().engine();
+                last.set(status);
+                return isReached.test(status);
+            });
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException("the last answer was " + last.get(), e);
+        }
+        return Objects.requireNonNull(last.get());
     }
 
     /** Waits until each replica of a topic has all there is. */

@@ -4,6 +4,7 @@ import io.holdfast.chaos.environment.Ability;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.environment.Wire;
 import io.holdfast.chaos.workload.Workload;
+import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeState;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -400,6 +402,28 @@ public final class Run {
         log.end(node, "leaving", "node-removed");
         environment.kill(node);
         gone.add(node);
+    }
+
+    /** The engine that the partitions have or move to. */
+    public Engine engine() {
+        return cluster.engine();
+    }
+
+    /** Starts a move of all partitions to an engine, even if nodes are down. */
+    public void moveTo(Engine engine) {
+        log.note(0, "move-to", engine.name().toLowerCase(Locale.ROOT));
+        cluster.setEngine(engine);
+    }
+
+    /** Waits until a node runs a replica on this engine. */
+    public void awaitSomeMoved(Engine engine) {
+        cluster.awaitSomeOn(engine);
+    }
+
+    /** Waits until the move is complete, and all nodes run all their replicas on this engine. All must run. */
+    public void awaitAllMoved(Engine engine) {
+        cluster.awaitAllOn(engine, nodes().size());
+        log.note(0, "moved-to", engine.name().toLowerCase(Locale.ROOT));
     }
 
     /** All faults so far. Those that have not ended last until now. Only for the thread of the script. */

@@ -219,6 +219,12 @@ public final class Scenarios {
                     PROCESSES,
                     LINKS),
             Scenario.of(
+                    "engine-change",
+                    "the partitions move from one engine to the other and back, and moves turn round; meanwhile nodes are"
+                            + " killed, suspended or lose power",
+                    EngineScripts::changes,
+                    PROCESSES),
+            Scenario.of(
                     "clocks",
                     "the clock of one node jumps by up to an hour, forward and back",
                     Scenarios::clocks,

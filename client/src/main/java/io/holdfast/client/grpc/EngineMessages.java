@@ -34,7 +34,9 @@ public final class EngineMessages {
                 fromProto(response.getBefore()),
                 response.getPartitions(),
                 response.getEffectsList(),
-                response.getObstaclesList().stream().map(EngineMessages::finding).toList());
+                response.getObstaclesList().stream()
+                        .map(EngineMessages::finding)
+                        .toList());
     }
 
     public static io.holdfast.v1.Engine toProto(Engine engine) {

@@ -50,7 +50,8 @@ public final class ClusterOperations {
     private final Forwarder forwarder;
     private final ScheduledExecutorService timer;
 
-    ClusterOperations(NodeContext node, MetadataReplica metadata, NodeChannels channels, DiskFacts disk, EngineWatch watch) {
+    ClusterOperations(
+            NodeContext node, MetadataReplica metadata, NodeChannels channels, DiskFacts disk, EngineWatch watch) {
         this.state = node.state();
         this.client = node.metadata();
         this.report = new ClusterReport(state, metadata, channels, disk, node.headers());

@@ -23,8 +23,8 @@ final class EngineFindings {
                 .filter(node -> !node.getOutgrown().isEmpty())
                 .findFirst()
                 .map(node -> finding(
-                        "the cluster has outgrown Ratis: on node " + node.getNodeId() + ", for most of the last five minutes, "
-                                + node.getOutgrown(),
+                        "the cluster has outgrown Ratis: on node " + node.getNodeId()
+                                + ", for most of the last five minutes, " + node.getOutgrown(),
                         "the shared engine serves many more busy partitions: holdfast cluster engine shared --plan"));
     }
 
@@ -34,7 +34,10 @@ final class EngineFindings {
                 "clients notice that as a delay, because they and the nodes retry",
                 "records, offsets, groups and transactions stay as they are, and no records are copied"));
         if (target == PartitionEngine.PARTITION_ENGINE_SHARED) {
-            long journal = nodes.stream().mapToLong(EngineLoad::getJournalBytesMax).max().orElse(0);
+            long journal = nodes.stream()
+                    .mapToLong(EngineLoad::getJournalBytesMax)
+                    .max()
+                    .orElse(0);
             effects.add("afterwards idle partitions stay open, and each node has a journal of up to " + size(journal));
         } else {
             int openMax = nodes.stream().mapToInt(EngineLoad::getOpenMax).min().orElse(0);
@@ -90,7 +93,8 @@ final class EngineFindings {
                     "for a minute, the nodes have not handed over "
                             + partitions(begun.isEmpty() ? progress.remaining() : begun),
                     "look for a replica that is behind with holdfast cluster status --replicas, and read the logs of the"
-                            + " nodes; to turn round: holdfast cluster engine " + Engines.name(other(progress.target()))));
+                            + " nodes; to turn round: holdfast cluster engine "
+                            + Engines.name(other(progress.target()))));
         }
         return waits;
     }

@@ -93,19 +93,20 @@ final class EngineOperations {
 
     CompletableFuture<SetEngineResponse> set(RequestContext context, SetEngineRequest request) {
         PartitionEngine target = fromApi(request.getEngine());
-        return loads(context).thenCompose(nodes -> client.current(context.left()).thenCompose(image -> {
-            SetEngineResponse plan = plan(image, target, nodes);
-            if (request.getPlanOnly() || plan.getBefore() == request.getEngine()) {
-                return client.applied(image.version(), context.left()).thenApply(ok -> plan);
-            }
-            FeatureLevel.require(image, FeatureLevel.SECOND, "changing the engine");
-            if (plan.getObstaclesCount() > 0 && !request.getForce()) {
-                EngineFinding first = plan.getObstacles(0);
-                throw Refusal.invalid(first.getAdvice() + ". The move has not started, because " + first.getProblem()
-                        + ". To start it nevertheless, force it");
-            }
-            return start(context, target).thenApply(ok -> plan);
-        }));
+        return loads(context)
+                .thenCompose(nodes -> client.current(context.left()).thenCompose(image -> {
+                    SetEngineResponse plan = plan(image, target, nodes);
+                    if (request.getPlanOnly() || plan.getBefore() == request.getEngine()) {
+                        return client.applied(image.version(), context.left()).thenApply(ok -> plan);
+                    }
+                    FeatureLevel.require(image, FeatureLevel.SECOND, "changing the engine");
+                    if (plan.getObstaclesCount() > 0 && !request.getForce()) {
+                        EngineFinding first = plan.getObstacles(0);
+                        throw Refusal.invalid(first.getAdvice() + ". The move has not started, because "
+                                + first.getProblem() + ". To start it nevertheless, force it");
+                    }
+                    return start(context, target).thenApply(ok -> plan);
+                }));
     }
 
     private SetEngineResponse plan(MetadataImage image, PartitionEngine target, List<EngineLoad> nodes) {

@@ -37,7 +37,8 @@ final class EngineWatch implements AutoCloseable {
                 "holdfast.partitions.ratis", (Gauge<Integer>) () -> replicasOn(PartitionEngine.PARTITION_ENGINE_RATIS));
         registry.register("holdfast.partitions.shared", (Gauge<Integer>)
                 () -> replicasOn(PartitionEngine.PARTITION_ENGINE_SHARED));
-        registry.register("holdfast.ratis.outgrown", (Gauge<Integer>) () -> outgrown().isEmpty() ? 0 : 1);
+        registry.register(
+                "holdfast.ratis.outgrown", (Gauge<Integer>) () -> outgrown().isEmpty() ? 0 : 1);
         sampling = new RepeatedTask(this::sample, RatisStrain.SAMPLE_EVERY.toMillis(), node.executor(), node.timer());
     }
 
@@ -82,7 +83,8 @@ final class EngineWatch implements AutoCloseable {
     }
 
     private int count(Collection<PartitionReplica> replicas, PartitionEngine engine) {
-        return (int) replicas.stream().filter(replica -> runsOn(replica, engine)).count();
+        return (int)
+                replicas.stream().filter(replica -> runsOn(replica, engine)).count();
     }
 
     private boolean runsOn(PartitionReplica replica, PartitionEngine engine) {

@@ -45,7 +45,8 @@ public final class MonitorServices implements AutoCloseable {
     private CompletableFuture<GetMetricHistoryResponse> getMetricHistory(
             RequestContext context, GetMetricHistoryRequest request) {
         long afterMs = request.hasAfter() ? Headers.millis(request.getAfter()) : Long.MIN_VALUE;
-        return node.forwarder().runOnEach(
+        return node.forwarder()
+                .runOnEach(
                         context,
                         () -> GetMetricHistoryResponse.newBuilder()
                                 .addNodes(history.after(afterMs).toBuilder()
@@ -67,7 +68,8 @@ public final class MonitorServices implements AutoCloseable {
     }
 
     private CompletableFuture<ListBacklogsResponse> listBacklogs(RequestContext context, ListBacklogsRequest request) {
-        return node.forwarder().runOnEach(
+        return node.forwarder()
+                .runOnEach(
                         context,
                         () -> localBacklogs(context, request),
                         other -> MetricServiceGrpc.newFutureStub(other)
