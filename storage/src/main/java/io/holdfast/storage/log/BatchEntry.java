@@ -1,5 +1,6 @@
 package io.holdfast.storage.log;
 
+import java.util.zip.CRC32C;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -73,21 +74,23 @@ public record BatchEntry(
         return out.flip();
     }
 
-    static BatchEntry decode(ByteBuffer in, String where) throws DamagedLogException {
-        if (FrameHeader.crc(in.slice(in.position(), CRC_AT)) != in.getInt(in.position() + CRC_AT)) {
-            throw new DamagedLogException(where + " does not match its checksum");
+    /** Decodes the entry at a position of the buffer. Null if it does not match its checksum. */
+    static @Nullable BatchEntry decode(ByteBuffer in, int at) {
+        CRC32C crc = new CRC32C();
+        crc.update(in.slice(at, CRC_AT));
+        if ((int) crc.getValue() != in.getInt(at + CRC_AT)) {
+            return null;
         }
-        ByteBuffer b = in.slice();
         return new BatchEntry(
-                b.getLong(),
-                b.getInt(),
-                b.getInt(),
-                b.getLong(),
-                b.getInt(),
-                b.getInt(),
-                b.getLong(),
-                b.getLong(),
-                b.getLong(),
-                b.getInt());
+                in.getLong(at),
+                in.getInt(at + 8),
+                in.getInt(at + 12),
+                in.getLong(at + 16),
+                in.getInt(at + 24),
+                in.getInt(at + 28),
+                in.getLong(at + 32),
+                in.getLong(at + 40),
+                in.getLong(at + 48),
+                in.getInt(at + 56));
     }
 }

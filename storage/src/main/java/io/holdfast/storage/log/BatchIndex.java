@@ -1,13 +1,13 @@
 package io.holdfast.storage.log;
 
+import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
 
 /**
@@ -19,10 +19,21 @@ import java.util.function.ToLongFunction;
  * and grows again when the Raft log is applied.
  */
 final class BatchIndex implements Closeable {
-    private static final int ENTRIES_PER_READ = 64;
+    /** Enough for 1 MiB of batches with 16 KB. Each further read of a cursor has twice as many. */
+    private static final int FIRST_READ_ENTRIES = 80;
+
+    private static final int READ_ENTRIES_MAX = 1024;
+    /** A prime, so that readers with equal steps do not always replace each other's bookmark. */
+    private static final int BOOKMARKS = 7;
 
     private final GrowingFile file;
+    /** Where recent reads have ended. Needs no lock: a bookmark is immutable and stays true, and a lost one only costs a search. */
+    private final @Nullable Bookmark[] bookmarks = new Bookmark[BOOKMARKS];
+
     private volatile long count;
+
+    /** An entry, and the ordinal of the next one. */
+    private record Bookmark(BatchEntry passed, long ordinal) {}
 
     private BatchIndex(Path file, FileChannel channel, long count) {
         this.file = new GrowingFile(file, channel, count * BatchEntry.BYTES);
@@ -54,23 +65,36 @@ final class BatchIndex implements Closeable {
     }
 
     BatchEntry get(long ordinal) throws IOException {
-        return list(ordinal, 1).get(0);
+        Objects.checkIndex(ordinal, count);
+        return decode(read(ordinal, 1), 0, ordinal);
     }
 
-    /** At most {@code max} entries from {@code ordinal} on. Fewer at the end, and none after {@link #count}. */
-    List<BatchEntry> list(long ordinal, int max) throws IOException {
-        int n = (int) Math.min(Math.min(max, ENTRIES_PER_READ), count - ordinal);
-        if (n <= 0) {
-            return List.of();
-        }
-        ByteBuffer bytes = ByteBuffer.allocate(n * BatchEntry.BYTES);
+    private ByteBuffer read(long ordinal, int entries) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(entries * BatchEntry.BYTES);
         file.read(bytes, ordinal * BatchEntry.BYTES);
-        List<BatchEntry> entries = new ArrayList<>(n);
-        for (int i = 0; i < n; i++) {
-            bytes.position(i * BatchEntry.BYTES);
-            entries.add(BatchEntry.decode(bytes, file() + " entry " + (ordinal + i)));
+        return bytes;
+    }
+
+    private BatchEntry decode(ByteBuffer bytes, int at, long ordinal) throws DamagedLogException {
+        BatchEntry entry = BatchEntry.decode(bytes, at);
+        if (entry == null) {
+            throw new DamagedLogException(file() + " entry " + ordinal + " does not match its checksum");
         }
-        return entries;
+        return entry;
+    }
+
+    /**
+     * A cursor behind which no entry has this offset or a later one. A reader that continues where it has stopped needs no search.
+     *
+     * @param entriesMax how many entries the caller expects to need at most
+     */
+    Cursor from(long offset, int entriesMax) throws IOException {
+        for (Bookmark mark : bookmarks) {
+            if (mark != null && mark.passed.nextOffset() == offset) {
+                return new Cursor(mark.ordinal, mark.passed, entriesMax);
+            }
+        }
+        return new Cursor(Math.max(0, lastAtMost(BatchEntry::baseOffset, offset)), null, entriesMax);
     }
 
     /** Ordinal of the last entry whose key is at most {@code key}, or -1. */
@@ -95,5 +119,51 @@ final class BatchIndex implements Closeable {
     @Override
     public void close() throws IOException {
         file.close();
+    }
+
+    /** Reads entries in their order, many with one call of the system. One thread. */
+    final class Cursor {
+        private long ordinal;
+        private @Nullable BatchEntry passed;
+        private int entriesPerRead;
+        private ByteBuffer piece = ByteBuffer.allocate(0);
+        private int at;
+
+        private Cursor(long ordinal, @Nullable BatchEntry passed, int entriesMax) {
+            this.ordinal = ordinal;
+            this.passed = passed;
+            this.entriesPerRead = Math.min(entriesMax, FIRST_READ_ENTRIES);
+        }
+
+        /** The entry at the cursor; null at the end of the index. */
+        @Nullable
+        BatchEntry peek() throws IOException {
+            if (at == piece.limit()) {
+                int entries = (int) Math.min(entriesPerRead, count - ordinal);
+                if (entries <= 0) {
+                    return null;
+                }
+                piece = read(ordinal, entries);
+                at = 0;
+                entriesPerRead = Math.min(2 * entriesPerRead, READ_ENTRIES_MAX);
+            }
+            BatchEntry entry = decode(piece, at, ordinal);
+            entry.checkFollows(passed, file());
+            return entry;
+        }
+
+        /** Moves over the entry that {@link #peek} has returned. */
+        void pass(BatchEntry entry) {
+            passed = entry;
+            ordinal++;
+            at += BatchEntry.BYTES;
+        }
+
+        /** Notes the place for the read that continues here. */
+        void bookmark() {
+            if (passed != null) {
+                bookmarks[(int) (ordinal % BOOKMARKS)] = new Bookmark(passed, ordinal);
+            }
+        }
     }
 }

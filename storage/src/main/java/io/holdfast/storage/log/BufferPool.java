@@ -6,22 +6,22 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** A limited number of equal buffers outside the heap. Each is allocated when it is first needed. Thread-safe. */
-final class BufferPool {
+public final class BufferPool {
     private final int bufferBytes;
     private final Deque<ByteBuffer> free = new ArrayDeque<>();
     private int unallocated;
 
-    BufferPool(int bufferBytes, int buffersMax) {
+    public BufferPool(int bufferBytes, int buffersMax) {
         this.bufferBytes = bufferBytes;
         this.unallocated = buffersMax;
     }
 
-    int bufferBytes() {
+    public int bufferBytes() {
         return bufferBytes;
     }
 
     /** An empty buffer; null if all are in use. */
-    synchronized @Nullable ByteBuffer take() {
+    public synchronized @Nullable ByteBuffer take() {
         if (free.isEmpty() && unallocated > 0) {
             unallocated--;
             return ByteBuffer.allocateDirect(bufferBytes);
@@ -29,7 +29,7 @@ final class BufferPool {
         return free.poll();
     }
 
-    synchronized void giveBack(ByteBuffer buffer) {
+    public synchronized void giveBack(ByteBuffer buffer) {
         free.push(buffer.clear());
     }
 }

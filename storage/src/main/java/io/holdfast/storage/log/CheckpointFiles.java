@@ -122,7 +122,10 @@ public final class CheckpointFiles implements Closeable {
                 ByteBuffer bytes = index.read(at, ENTRIES_PER_READ * BatchEntry.BYTES);
                 List<BatchEntry> needed = new ArrayList<>();
                 for (int i = 0; i < bytes.limit(); i += BatchEntry.BYTES) {
-                    BatchEntry entry = BatchEntry.decode(bytes.position(i), index.path + " at " + (at + i));
+                    BatchEntry entry = BatchEntry.decode(bytes, i);
+                    if (entry == null) {
+                        throw new DamagedLogException(index.path + " at " + (at + i) + " does not match its checksum");
+                    }
                     entry.checkFollows(before, index.path);
                     before = entry;
                     if (entry.position() >= fromPosition && entry.nextOffset() > startOffset) {

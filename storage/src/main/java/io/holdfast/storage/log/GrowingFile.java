@@ -140,14 +140,15 @@ final class GrowingFile implements Closeable {
         written = end;
     }
 
-    /** Reads in pieces. The JVM copies each of them through memory outside the heap, which should stay in a processor's cache. */
+    /** Reads into the heap in pieces. The JVM copies each of them through other memory, which should stay in a processor's cache. */
     static void readFully(FileChannel channel, ByteBuffer into, long position, Path file) throws IOException {
         long at = position;
         int limit = into.limit();
         while (into.position() < limit) {
             int n;
             try {
-                n = channel.read(into.limit(Math.min(limit, into.position() + PIECE_BYTES)), at);
+                int until = into.isDirect() ? limit : Math.min(limit, into.position() + PIECE_BYTES);
+                n = channel.read(into.limit(until), at);
             } catch (ClosedChannelException e) {
                 throw e;
             } catch (IOException e) { // a bad sector

@@ -8,6 +8,9 @@ public interface ReadMemory {
     /** New memory for each slice, which the caller can keep. */
     ReadMemory FRESH = ByteBuffer::allocate;
 
-    /** A buffer with an array, with position 0 and this many bytes. Its content is undefined. */
+    /** A read takes at most this much more than its batches have, for the bytes between them. */
+    int SPARE_BYTES = 64 << 10;
+
+    /** A buffer inside or outside the heap, with position 0 and this many bytes. Its content is undefined. */
     ByteBuffer take(int bytes);
 }

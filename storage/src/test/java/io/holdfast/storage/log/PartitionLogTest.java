@@ -318,6 +318,56 @@ class PartitionLogTest {
         assertThatThrownBy(() -> log.read(201, 300, 10)).isInstanceOf(OffsetOutOfRangeException.class);
     }
 
+    /** The gaps are small, too large to read over, and together larger than the spare memory. */
+    @Test
+    void shouldReadBatchesWithAnyGapsIntoOneBufferOutsideTheHeap() throws Exception {
+        PartitionLog log = PartitionLog.open(
+                directory.resolve("log"),
+                IDENTITY,
+                new LogSettings(1 << 24),
+                LogCheckpoint.EMPTY,
+                ExpectedFrames.of(List.of()));
+        opened.add(log);
+        ByteBuffer expected = ByteBuffer.allocate(1 << 20);
+        for (int offset = 0; offset < 200; offset++) {
+            ByteBuffer batch = Batches.of("record " + offset);
+            AcceptedBatch whole = Batches.whole(batch);
+            int gap = offset % 90 == 89 ? 20_000 : offset % 3 * 2_000;
+            ByteBuffer payload = ByteBuffer.allocate(gap + whole.batchBytes()).put(gap, batch, 0, whole.batchBytes());
+            FrameId id = new FrameId(offset + 1, 1);
+            log.writeBehind(id, payload);
+            log.apply(id, 1, List.of(new AcceptedBatch(gap, whole.batchBytes(), 1, 0, whole.crc())));
+            RecordBatch.stamp(batch, offset, 1);
+            expected.put(batch);
+        }
+        List<Integer> taken = new ArrayList<>();
+
+        LogSlice slice = log.read(0, 200, 1 << 20, bytes -> {
+            taken.add(bytes);
+            return ByteBuffer.allocateDirect(bytes);
+        });
+
+        assertThat(slice.bytes()).isEqualTo(expected.flip());
+        assertThat(taken).containsExactly(expected.remaining() + ReadMemory.SPARE_BYTES);
+    }
+
+    @Test
+    void shouldLetSeveralReadersContinueWhereEachHasStopped() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        fill(log, 1, 60);
+        long[] next = {0, 1, 1, 7, 8, 14};
+
+        for (int step = 0; step < 10; step++) {
+            for (int reader = 0; reader < next.length; reader++) {
+                LogSlice slice = log.read(next[reader], 60, 1 + 50 * reader);
+                assertThat(new RecordBatch(slice.bytes()).baseOffset()).isEqualTo(next[reader]);
+                assertThat(slice.nextOffset())
+                        .isEqualTo(next[reader] + slice.batches().size());
+                next[reader] = slice.nextOffset();
+            }
+        }
+    }
+
     @Test
     void shouldFindOffsetsByAppendTime() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
