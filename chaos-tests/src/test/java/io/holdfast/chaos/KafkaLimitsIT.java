@@ -33,6 +33,10 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -65,6 +69,7 @@ class KafkaLimitsIT extends KafkaCluster {
     /** Of requests about offsets, and of Produce. */
     private static final short VERSION = 3;
 
+    private static final short FETCH_VERSION = 4;
     private static final int UNREAD_BYTES_MAX = 256 << 20;
 
     @BeforeAll
@@ -148,6 +153,54 @@ class KafkaLimitsIT extends KafkaCluster {
             }
         }
         assertThat(sent).isPositive();
+    }
+
+    @Test
+    void shouldFreeTheBuffersOfFetchesThatAreSentRefusedOrNeverRead() throws Exception {
+        client.topics().create("buffers", 1, 1);
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            for (int i = 0; i < 6; i++) {
+                producer.send(new ProducerRecord<>("buffers", "x".repeat(400_000)))
+                        .get();
+            }
+        }
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            assertThat(fetched(socket, 0).records().sizeInBytes()).isGreaterThan(800_000);
+            assertThat(fetched(socket, 6).records().sizeInBytes())
+                    .as("after a wait")
+                    .isZero();
+            assertThat(fetched(socket, 7).errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
+            awaitNoBuffers(); // also the one of the read ahead, which nobody takes
+
+            socket.send(FETCH_VERSION, Collections.nCopies(60, fetch(4)).toArray(FetchRequestData[]::new));
+            TestCluster.await("a response that waits", TestCluster.PATIENCE, () -> bufferBytes() > 0);
+        }
+        awaitNoBuffers();
+    }
+
+    private static FetchRequestData fetch(long offset) {
+        FetchPartition partition = new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
+        return new FetchRequestData()
+                .setMinBytes(1)
+                .setMaxWaitMs(10)
+                .setTopics(List.of(new FetchTopic().setTopic("buffers").setPartitions(List.of(partition))));
+    }
+
+    private static FetchResponseData.PartitionData fetched(KafkaSocket socket, long offset) throws IOException {
+        socket.send(FETCH_VERSION, fetch(offset));
+        return socket.receive(FETCH_VERSION, new FetchResponseData())
+                .responses()
+                .get(0)
+                .partitions()
+                .get(0);
+    }
+
+    private static double bufferBytes() {
+        return cluster.metric(1, "holdfast_read_buffer_bytes");
+    }
+
+    private static void awaitNoBuffers() {
+        TestCluster.await("free buffers", TestCluster.PATIENCE, () -> bufferBytes() == 0);
     }
 
     /** kafkajs does this to start at the beginning or the end of a topic again. */

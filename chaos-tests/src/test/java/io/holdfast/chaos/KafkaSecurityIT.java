@@ -16,7 +16,9 @@ import io.holdfast.client.UserLimits;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -348,6 +350,36 @@ class KafkaSecurityIT extends HealthyCluster {
                     .as("records")
                     .isGreaterThan(LEAST);
         }
+    }
+
+    @Test
+    void shouldFreeTheBuffersOfFetchesThatAreEncrypted() throws Exception {
+        client.topics().create("large", 1, 1);
+        client.security().createUser("bulk", PASSWORD, List.of("administrator"));
+        String large = "0123456789".repeat(60_000);
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(as("bulk", PASSWORD), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("large", large)).get();
+        }
+        var partition = new org.apache.kafka.common.TopicPartition("large", 0);
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(as("bulk", PASSWORD), new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            assertThat(KafkaCluster.poll(consumer, 1).equals(List.of(large)))
+                    .as("the same value")
+                    .isTrue();
+        }
+        String login = Base64.getEncoder().encodeToString(("bulk:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+        HttpCaller http = HttpCaller.trusting(cluster).with("Authorization", "Basic " + login);
+        TestCluster.await(
+                "free buffers",
+                TestCluster.PATIENCE,
+                () -> http.get(1, "/metrics")
+                        .response()
+                        .body()
+                        .lines()
+                        .anyMatch(line -> line.matches("holdfast_read_buffer_bytes 0(\\.0)?")));
     }
 
     /** {@code kafka-configs --describe --entity-type users} asks for them before it shows anything. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes valid only until {@link GatewayConnection.Protocol#receive} returns, unless the protocol retains them
  * @param size of the frame
  * @param response to be completed by the protocol: with null if there is none, with a failure to close the connection. The request uses the
- *     node's memory for requests until then
+ *     node's memory for requests until then. The connection releases the response, even if it never sends it
  * @param sent completes when the socket has taken the response; never if there is none, or the connection closes before
  */
 public record ClientRequest(

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -287,6 +288,8 @@ public final class GatewayConnection {
         /** Requests that have arrived still begin: a producer that wants no answers closes without waiting for them. */
         @Override
         public void channelInactive(ChannelHandlerContext context) {
+            unanswered.forEach(request -> request.response().thenAccept(ReferenceCountUtil::release));
+            unanswered.clear();
             inOrder.execute(() -> admitted.whenCompleteAsync((ok, failure) -> protocol.closed(), inOrder));
         }
 

@@ -8,7 +8,6 @@ import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransaction;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
@@ -35,13 +34,10 @@ import org.jspecify.annotations.Nullable;
  * take that for lost records. Any thread.
  */
 public final class LedPartitions {
-    /** Memory for records that were read ahead, for all consumers. */
-    private static final int AHEAD_BYTES_MAX = 32 << 20;
-
     private final ClusterState state;
     private final AccessControl access;
     private final GatewayOperations operations;
-    private final Supplier<ReadAhead> ahead;
+    private final Supplier<GatewayReads> reads;
     /** Runs one search at a time, so that searches cannot take all threads for requests. */
     private final Executor searches;
 
@@ -49,28 +45,26 @@ public final class LedPartitions {
         this.state = node.state();
         this.access = node.access();
         this.operations = operations;
-        this.ahead = Suppliers.memoize(() -> readAhead(node));
+        this.reads = Suppliers.memoize(() -> new GatewayReads(node, operations));
         this.searches = MoreExecutors.newSequentialExecutor(node.executor());
     }
 
-    private static ReadAhead readAhead(NodeContext node) {
-        Limits limits = node.config().limits();
-        int readsMax = AHEAD_BYTES_MAX / Math.max(limits.readBytesMax(), limits.batchBytesMax());
-        return new ReadAhead(readsMax, node.executor(), node.timer());
+    /** For the records of one response. */
+    public ResponseMemory newMemory() {
+        return reads.get().newMemory();
     }
 
-    /** @throws Refusal if the caller may not read the topic, there is no such partition, or this node does not lead it */
-    public LedPartition toRead(RequestContext context, String topic, int partition) {
+    /** @throws Refusal if the caller may not read the topic, or there is no such topic */
+    public LedTopic toRead(RequestContext context, String topic) {
         access.check(context, "Read", Need.topic(Action.ACTION_CONSUME, topic));
         TopicRow row = state.topic(topic);
-        return new LedPartition(
-                context, new TopicView(row, state), partition, led(row, partition), operations, ahead.get());
+        return new LedTopic(context, new TopicView(row, state), partition -> led(row, partition), reads.get());
     }
 
     /** The same for a topic that a request names by its id; null if there is none. */
-    public @Nullable LedPartition toRead(RequestContext context, Place place) {
-        TopicRow row = state.image().topic(place.topicId());
-        return row == null ? null : toRead(context, row.getName(), place.partition());
+    public @Nullable LedTopic toRead(RequestContext context, long topicId) {
+        TopicRow row = state.image().topic(topicId);
+        return row == null ? null : toRead(context, row.getName());
     }
 
     /**

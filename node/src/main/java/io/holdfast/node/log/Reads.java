@@ -12,7 +12,6 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.SubjectNames;
-import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.ReadMemory;
@@ -37,12 +36,13 @@ public final class Reads {
     private static final int RECORDS_DEFAULT = 10_000;
     private static final int BYTES_DEFAULT = 1 << 20;
     /** Memory for one slice: its bytes, and the frame headers between them. */
-    private static final int SLICE_MEMORY_BYTES = BYTES_DEFAULT + (64 << 10);
+    private static final int SLICE_MEMORY_BYTES = BYTES_DEFAULT + ReadMemory.SPARE_BYTES;
 
     private final ClusterState state;
     private final Headers headers;
     private final Limits limits;
     private final NodeMetrics metrics;
+    private final BatchReader batches;
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final SliceMemory sliceMemory =
@@ -59,6 +59,7 @@ public final class Reads {
         this.headers = headers;
         this.limits = limits;
         this.metrics = metrics;
+        this.batches = new BatchReader(state, limits, metrics);
         this.executor = executor;
         this.timer = timer;
     }
@@ -302,7 +303,12 @@ public final class Reads {
 
     /** Reads the available records, within the limits of the request. */
     ReadResponse slice(GroupId group, PartitionReplica replica, ReadRequest request, long offset) {
-        return slice(group, replica, request, offset, ReadMemory.FRESH);
+        if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) { // the response keeps the memory
+            return slice(group, replica, request, offset, ReadMemory.FRESH);
+        }
+        try (SliceMemory.Lease memory = sliceMemory.lease()) {
+            return slice(group, replica, request, offset, memory);
+        }
     }
 
     /** @param memory may contain the batches of the response */
@@ -326,17 +332,19 @@ public final class Reads {
             response.addAllRecords(found.records());
             found.records().forEach(record -> metrics.readBytes.mark(record.getSerializedSize()));
             next = found.nextOffset();
+        } else if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
+            LogSlice slice = batches.read(replica, offset, until, bytesMax, memory);
+            response.setBatches(UnsafeByteOperations.unsafeWrap(slice.bytes()));
+            for (BatchEntry entry : slice.batches()) {
+                response.addBatchAppendTimesMs(entry.appendMs());
+            }
+            next = slice.nextOffset();
         } else {
             LogSlice slice = replica.log().read(offset, until, bytesMax, memory);
-            if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
-                addBatches(group, slice, response);
-                next = Math.max(offset, Math.min(until, slice.nextOffset()));
-            } else {
-                RecordConversion.Decoded decoded =
-                        RecordConversion.decode(slice, group.partition(), offset, until, recordsMax, bytesMax);
-                response.addAllRecords(decoded.records());
-                next = decoded.nextOffset();
-            }
+            RecordConversion.Decoded decoded =
+                    RecordConversion.decode(slice, group.partition(), offset, until, recordsMax, bytesMax);
+            response.addAllRecords(decoded.records());
+            next = decoded.nextOffset();
             metrics.readBytes.mark(slice.bytes().remaining());
         }
         long highWatermark = isolation.end(replica);
@@ -350,16 +358,5 @@ public final class Reads {
                         .setTerm(replica.group().term())
                         .setSessionToken(Headers.token(token, group, next)))
                 .build();
-    }
-
-    private void addBatches(GroupId group, LogSlice slice, ReadResponse.Builder response) {
-        int epoch = LeaderEpochs.of(state.image().topic(group.topicId()));
-        if (epoch != LeaderEpochs.NONE) {
-            slice.parts().forEach(part -> RecordBatch.stampEpoch(part.bytes(), epoch));
-        }
-        response.setBatches(UnsafeByteOperations.unsafeWrap(slice.bytes()));
-        for (BatchEntry entry : slice.batches()) {
-            response.addBatchAppendTimesMs(entry.appendMs());
-        }
     }
 }

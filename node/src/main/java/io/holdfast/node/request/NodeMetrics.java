@@ -18,6 +18,7 @@ public final class NodeMetrics {
     public final Meter appendBytes;
     public final Meter readBytes;
     public final Counter readStreams;
+    public final Counter responseBufferBytes;
     public final Counter publishStreams;
     final Counter forwarded;
     private final Map<ErrorReason, Counter> refusals = new EnumMap<>(ErrorReason.class);
@@ -29,6 +30,7 @@ public final class NodeMetrics {
         appendBytes = registry.meter("holdfast.append.bytes");
         readBytes = registry.meter("holdfast.read.bytes");
         readStreams = gauge("holdfast.read.streams");
+        responseBufferBytes = gauge("holdfast.read.buffer.bytes");
         publishStreams = gauge("holdfast.publish.streams");
         forwarded = registry.counter("holdfast.forwarded.calls");
         for (ErrorReason reason : ErrorReason.values()) {

@@ -109,6 +109,17 @@ class GatewayConnectionTest implements GatewayConnection.Protocol {
     }
 
     @Test
+    void shouldReleaseResponsesThatItNeverSends() {
+        send("late\nready\n");
+        answer(1);
+
+        channel.close();
+        answer(0);
+
+        assertThat(requests).extracting(one -> one.response().join().refCnt()).containsExactly(0, 0);
+    }
+
+    @Test
     void shouldCloseIfARequestFails() {
         send("request\n");
 

@@ -1,8 +1,8 @@
 package io.holdfast.storage.log;
 
-import java.util.zip.CRC32C;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.holdfast.storage.log;
 
-import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The batches of one segment in offset order: a file of {@link BatchEntry}s of fixed size. They are read from the file, and not kept in

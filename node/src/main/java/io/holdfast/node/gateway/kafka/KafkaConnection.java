@@ -160,6 +160,11 @@ final class KafkaConnection implements GatewayConnection.Protocol {
         return request.api().consumes()
                 ? connection
                         .deliver(KafkaTraffic.recordBytes(body), request.api() == KafkaApi.SHARE_FETCH)
+                        .whenComplete((ok, failure) -> {
+                            if (failure != null) {
+                                response.release();
+                            }
+                        })
                         .thenApply(ok -> response)
                 : CompletableFuture.completedFuture(response);
     }

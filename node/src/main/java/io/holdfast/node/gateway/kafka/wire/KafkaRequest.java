@@ -1,10 +1,12 @@
 package io.holdfast.node.gateway.kafka.wire;
 
+import io.holdfast.node.gateway.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -56,8 +58,22 @@ public record KafkaRequest(
                 isKnown);
     }
 
-    /** The response with its length. It refers to the records instead of copying them, and need not be released. */
+    /** The response with its length. It refers to the records instead of copying them, so the caller must send or release it. */
     public ByteBuf response(ApiMessage response) {
+        if (!(response instanceof FetchedRecords fetched)) {
+            return Unpooled.wrappedBuffer(parts(response, ByteBuffer::allocate).toArray(ByteBuffer[]::new));
+        }
+        // The fields are outside the heap too: otherwise Netty copies the whole response.
+        ResponseMemory memory = fetched.memory();
+        try {
+            return memory.asResponse(parts(response, memory::take));
+        } catch (RuntimeException | Error e) {
+            memory.close();
+            throw e;
+        }
+    }
+
+    private List<ByteBuffer> parts(ApiMessage response, IntFunction<ByteBuffer> forFields) {
         OldVersions.adapt(response, version);
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(correlationId);
         short headerVersion = api.responseHeader(version);
@@ -65,11 +81,11 @@ public record KafkaRequest(
         MessageSizeAccumulator size = new MessageSizeAccumulator();
         header.addSize(size, cache, headerVersion);
         response.addSize(size, cache, version);
-        Parts out = new Parts(Integer.BYTES + size.sizeExcludingZeroCopy());
+        Parts out = new Parts(forFields.apply(Integer.BYTES + size.sizeExcludingZeroCopy()));
         out.writeInt(size.totalSize());
         header.write(out, cache, headerVersion);
         response.write(out, cache, version);
-        return out.joined();
+        return out.all();
     }
 
     /** Writes fields into one buffer, and notes where records belong between them. */
@@ -77,8 +93,8 @@ public record KafkaRequest(
         private final List<ByteBuffer> parts = new ArrayList<>();
         private int fieldsFrom;
 
-        Parts(int fieldBytes) {
-            super(ByteBuffer.allocate(fieldBytes));
+        Parts(ByteBuffer fields) {
+            super(fields);
         }
 
         @Override
@@ -90,13 +106,15 @@ public record KafkaRequest(
         }
 
         private void endFields() {
-            parts.add(buffer().slice(fieldsFrom, buffer().position() - fieldsFrom));
+            if (buffer().position() > fieldsFrom) { // Netty counts an empty part as one in the heap
+                parts.add(buffer().slice(fieldsFrom, buffer().position() - fieldsFrom));
+            }
             fieldsFrom = buffer().position();
         }
 
-        ByteBuf joined() {
+        List<ByteBuffer> all() {
             endFields();
-            return Unpooled.wrappedBuffer(parts.toArray(ByteBuffer[]::new));
+            return parts;
         }
     }
 }
