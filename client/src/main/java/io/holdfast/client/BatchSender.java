@@ -32,6 +32,7 @@ final class BatchSender {
     private final Executor callbacks;
     private final Object lock;
     private final Map<String, PublishConnection> streams = new HashMap<>();
+    private final StreamPauses pauses = new StreamPauses();
     private final Map<PartitionKey, ByteString> tokens = new HashMap<>();
     private boolean flushing;
     private boolean closed;
@@ -106,6 +107,11 @@ final class BatchSender {
                 return;
             }
             buffer.leader(routes.leader(buffer.key().topic(), buffer.key().partition()));
+            if (pauses.isPaused(address, now)) { // as if the stream had broken again
+                routes.doubt(buffer.key().topic(), buffer.key().partition(), address);
+                buffer.backOff(0);
+                continue;
+            }
             stream(address).add(batch, identity);
         }
     }
@@ -194,6 +200,7 @@ final class BatchSender {
     void answered(PublishConnection stream, PublishBatchesResponse response) {
         List<Runnable> reports = new ArrayList<>(response.getResultsCount());
         synchronized (lock) {
+            pauses.answered(stream.address());
             for (PublishStreamResponse result : response.getResultsList()) {
                 PendingBatch batch = stream.take(result.getCorrelationId());
                 if (batch != null) {
@@ -275,7 +282,9 @@ final class BatchSender {
         HoldfastException unknown = new HoldfastException(
                 cause.reason(), WriteOutcome.UNKNOWN, "the connection broke: " + cause.getMessage());
         synchronized (lock) {
-            streams.remove(stream.address(), stream);
+            if (streams.remove(stream.address(), stream)) {
+                pauses.broke(stream.address(), System.nanoTime());
+            }
             for (PendingBatch batch : stream.takeAll()) {
                 batch.notInFlight();
                 if (cause.outcome() != WriteOutcome.NOT_APPLIED) {

@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.client.RoutingCache.PartitionKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -113,9 +114,12 @@ final class BatchWatch {
         if (open != null && (unreachable != null || open.isExpired(now))) {
             accumulator.seal(buffer);
         }
-        List<PendingBatch> given = buffer.queue().stream()
-                .filter(batch -> unreachable != null || batch.isExpired(now))
-                .toList();
+        List<PendingBatch> given = new ArrayList<>();
+        for (PendingBatch batch : buffer.queue()) {
+            if (unreachable != null || batch.isExpired(now)) {
+                given.add(batch);
+            }
+        }
         for (PendingBatch batch : given) {
             if (batch.takeBack()) {
                 buffer.recover();
