@@ -1,8 +1,6 @@
 package io.holdfast.storage.log;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -136,14 +134,12 @@ final class LogRecovery {
     }
 
     private void openSegments() throws IOException {
-        SegmentFiles.renameForeignDigits(directory);
         Map<SegmentName, SegmentState> states = new HashMap<>();
         checkpoint.segments().forEach(state -> states.put(new SegmentName(state.id(), state.generation()), state));
         long newestId = newest == null ? -1 : newest.id();
         Set<SegmentName> names = new HashSet<>(states.keySet());
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + Segment.DATA_SUFFIX)) {
-            for (Path file : files) {
-                String text = file.getFileName().toString();
+        for (String text : SegmentFiles.namesIn(directory)) {
+            if (SegmentFiles.isData(text)) {
                 SegmentName name = SegmentName.parse(text.substring(0, text.length() - Segment.DATA_SUFFIX.length()));
                 if (name != null) {
                     names.add(name);
@@ -193,9 +189,10 @@ final class LogRecovery {
             unflushed.add(new Unflushed(segment, 0, position));
         }
         long end = position;
-        for (FrameHeader header = segment.headerAt(position); header != null; header = segment.headerAt(position)) {
+        while (needsFrames) {
+            FrameHeader header = segment.headerAt(position);
             long payloadAt = position + FrameHeader.BYTES;
-            if (!needsFrames || FrameHeader.crc(segment.read(payloadAt, header.length())) != header.payloadCrc()) {
+            if (header == null || FrameHeader.crc(segment.read(payloadAt, header.length())) != header.payloadCrc()) {
                 break;
             }
             long next = payloadAt + header.length();

@@ -43,13 +43,14 @@ public final class SegmentFiles {
         return name.endsWith(Segment.DATA_SUFFIX);
     }
 
-    /** Renames files whose names have digits of another script than ASCII. Version 0.1.0 wrote the digits of its locale. */
-    static void renameForeignDigits(Path directory) throws IOException {
-        List<Path> foreign = new ArrayList<>();
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(directory, file -> !name(file).equals(withAsciiDigits(name(file))))) {
-            files.forEach(foreign::add);
-        }
+    /**
+     * The names of the files in a directory. It first renames files whose names have digits of another script than ASCII. Version 0.1.0
+     * wrote the digits of its locale.
+     */
+    static List<String> namesIn(Path directory) throws IOException {
+        List<Path> files = list(directory);
+        List<Path> foreign = new ArrayList<>(files);
+        foreign.removeIf(file -> name(file).equals(withAsciiDigits(name(file))));
         for (Path file : foreign) {
             Path renamed = file.resolveSibling(withAsciiDigits(name(file)));
             if (NAME.matcher(name(renamed)).matches() && !Files.exists(renamed)) {
@@ -58,7 +59,17 @@ public final class SegmentFiles {
         }
         if (!foreign.isEmpty()) {
             DurableDirectory.force(directory);
+            files = list(directory);
         }
+        return files.stream().map(SegmentFiles::name).toList();
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        List<Path> files = new ArrayList<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+            all.forEach(files::add);
+        }
+        return files;
     }
 
     private static String name(Path file) {
