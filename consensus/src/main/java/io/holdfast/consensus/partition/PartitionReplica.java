@@ -52,6 +52,11 @@ public final class PartitionReplica implements Replica {
     private final ReplicaWrites writes;
     private final ReadBarriers barriers;
     private final List<ReplicaComponent> components;
+    // Timers ask all replicas for these many times a second.
+    private final ReplicaQueues queues;
+    private final ReplicaConsumerGroups consumerGroups;
+    private final ReplicaSchedule schedule;
+
     private final ReplicaLifecycle lifecycle;
     private volatile long usedNanos = System.nanoTime();
 
@@ -83,6 +88,9 @@ public final class PartitionReplica implements Replica {
         this.writes = new ReplicaWrites(this, activator, resources);
         this.barriers = new ReadBarriers(group, addressOf);
         this.components = components.of(this);
+        this.queues = find(this.components, ReplicaQueues.class);
+        this.consumerGroups = find(this.components, ReplicaConsumerGroups.class);
+        this.schedule = find(this.components, ReplicaSchedule.class);
         ends.set(hibernatedLog.nextOffset(), hibernatedLog.stableOffset());
     }
 
@@ -247,6 +255,10 @@ public final class PartitionReplica implements Replica {
 
     /** The part of a component that works in this replica. */
     public <C extends ReplicaComponent> C component(Class<C> type) {
+        return find(components, type);
+    }
+
+    private static <C extends ReplicaComponent> C find(List<ReplicaComponent> components, Class<C> type) {
         for (ReplicaComponent component : components) {
             if (type.isInstance(component)) {
                 return type.cast(component);
@@ -256,15 +268,15 @@ public final class PartitionReplica implements Replica {
     }
 
     public ReplicaQueues queues() {
-        return component(ReplicaQueues.class);
+        return queues;
     }
 
     public ReplicaConsumerGroups consumerGroups() {
-        return component(ReplicaConsumerGroups.class);
+        return consumerGroups;
     }
 
     public ReplicaSchedule schedule() {
-        return component(ReplicaSchedule.class);
+        return schedule;
     }
 
     public ReplicaMessageIds messageIds() {
