@@ -143,7 +143,7 @@ final class NodeGroups {
         hibernation.restore();
         raft.start();
         base.nodeOperations.serve(hibernation);
-        opened = hibernation.openAgain();
+        opened = hibernation.openAgain(threads.starters);
         follower.start();
         steps.started("metadata follower", follower);
     }

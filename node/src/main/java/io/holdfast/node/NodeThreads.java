@@ -16,6 +16,7 @@ final class NodeThreads implements AutoCloseable {
             Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
     private static final int BLOCKING_THREADS = 8;
     private static final int OPENER_THREADS = 16;
+    private static final int STARTER_THREADS = 64;
 
     final ExecutorService requests = pool("request", REQUEST_THREADS);
     final ExecutorService blocking = pool("blocking", BLOCKING_THREADS);
@@ -25,6 +26,8 @@ final class NodeThreads implements AutoCloseable {
     final ExecutorService senders = pool("sender", BLOCKING_THREADS);
     /** Opens and closes partitions; closing one can take a second. */
     final ExecutorService openers = pool("opener", OPENER_THREADS);
+    /** Opens the partitions that were open when the node stopped. */
+    final ExecutorService starters = pool("starter", STARTER_THREADS);
     /** Deletes the replicas of deleted topics. */
     final ExecutorService deleters = pool("deleter", BLOCKING_THREADS);
 
@@ -63,6 +66,7 @@ final class NodeThreads implements AutoCloseable {
         receivers.shutdownNow();
         senders.shutdownNow();
         openers.shutdownNow();
+        starters.shutdownNow();
         deleters.shutdownNow();
     }
 }

@@ -75,10 +75,11 @@ public final class Hibernation implements PartitionReplica.Activator {
     /**
      * Opens the groups that were open when the node stopped, and elects their leaders. The Raft port must be open.
      *
+     * @param starters many threads that have no other work
      * @return completes when the replicas of this node are open
      */
-    public CompletableFuture<Void> openAgain() {
-        return new RestartedGroups(replicas, activator, state, openers, timer).open(interrupted);
+    public CompletableFuture<Void> openAgain(Executor starters) {
+        return new RestartedGroups(replicas, activator, state, openers, timer).open(interrupted, starters);
     }
 
     @Override

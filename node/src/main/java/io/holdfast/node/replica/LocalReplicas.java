@@ -79,7 +79,8 @@ public final class LocalReplicas {
     /**
      * Adds the replicas that this node had before.
      *
-     * @return those that were open when the node stopped, and must be opened again; the ones that were written to last come first
+     * @return those that were open when the node stopped, and must be opened again. Those with a Raft log of their own come first, in
+     *     the reverse order of their last writes. The others have the same order on all nodes, so that a majority of each is open soon
      */
     List<PartitionReplica> restore() throws IOException {
         Map<PartitionReplica, Long> interrupted = new HashMap<>();
@@ -97,11 +98,13 @@ public final class LocalReplicas {
                     : partitions.interrupted(group, closedState, activator);
             state.addReplica(group, replica);
             if (!row.hasHibernation()) {
-                interrupted.put(replica, partitions.lastWrittenMs(group));
+                interrupted.put(replica, shareLog() ? 0 : partitions.lastWrittenMs(group));
             }
         }
         return interrupted.entrySet().stream()
-                .sorted(Map.Entry.<PartitionReplica, Long>comparingByValue().reversed())
+                .sorted(Map.Entry.<PartitionReplica, Long>comparingByValue()
+                        .reversed()
+                        .thenComparing(one -> one.getKey().group().group().uuid()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -15,17 +15,22 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Opens the groups that were open when the node stopped. Those that were written to last are opened first.
+ * Opens the groups that were open when the node stopped, in the order of {@link LocalReplicas#restore}.
  *
  * <p>After a restart of the whole cluster, these groups have no leaders. Members that waited for their election timeouts would stand against
  * each other. Instead, the first node in the order of placement has the member with the most complete log stand as soon as a majority is
  * open. If that node is down, the timeouts decide.
  */
 final class RestartedGroups {
-    /** Leaves some of the openers to groups that are needed at once. */
+    private static final Logger LOG = LoggerFactory.getLogger(RestartedGroups.class);
+
     private static final int OPENING = 8;
+    /** Each replica waits for a turn of the loop, which takes long as soon as other groups elect and apply. Many share one turn. */
+    private static final int OPENING_WITH_SHARED_LOG = 64;
 
     private static final int ELECTIONS = 16;
     private static final int ELECTIONS_WITH_SHARED_LOG = 256;
@@ -42,7 +47,7 @@ final class RestartedGroups {
     /** Number of groups that are waiting for a leader, in the queue or elsewhere. */
     private final AtomicInteger undecided = new AtomicInteger();
 
-    /** @param openers several threads that open replicas */
+    /** @param openers several threads that start elections */
     RestartedGroups(
             LocalReplicas replicas,
             GroupActivator activator,
@@ -57,13 +62,21 @@ final class RestartedGroups {
     }
 
     /** Completes when all replicas are open, or cannot be opened. */
-    CompletableFuture<Void> open(List<PartitionReplica> lastWrittenFirst) {
-        Queue<PartitionReplica> closed = new ConcurrentLinkedQueue<>(lastWrittenFirst);
-        CompletableFuture<?>[] opening = new CompletableFuture<?>[OPENING];
-        for (int i = 0; i < OPENING; i++) {
-            opening[i] = CompletableFuture.runAsync(() -> openNext(closed), openers);
+    CompletableFuture<Void> open(List<PartitionReplica> inOrder, Executor starters) {
+        long began = System.nanoTime();
+        Queue<PartitionReplica> closed = new ConcurrentLinkedQueue<>(inOrder);
+        int threads = Math.min(inOrder.size(), replicas.shareLog() ? OPENING_WITH_SHARED_LOG : OPENING);
+        CompletableFuture<?>[] opening = new CompletableFuture<?>[threads];
+        for (int i = 0; i < threads; i++) {
+            opening[i] = CompletableFuture.runAsync(() -> openNext(closed), starters);
         }
         CompletableFuture<Void> open = CompletableFuture.allOf(opening);
+        if (!inOrder.isEmpty()) {
+            open.thenRun(() -> LOG.info(
+                    "opened the {} replicas that were active before in {} ms",
+                    inOrder.size(),
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began)));
+        }
         electSome(open);
         return open;
     }
