@@ -93,13 +93,14 @@ class FailedFlushTest extends OnFaultyDisk {
             case "fail-in-checkpoint" -> {
                 PartitionLog log = write(folder);
                 log.apply(new FrameId(1, 1), 1, List.of());
+                log.describe();
                 FaultyDisk.failSyncsOfThisProcess(true);
-                assertThatThrownBy(log::checkpoint).isInstanceOf(IOException.class);
+                assertThatThrownBy(log::flushDescribed).isInstanceOf(IOException.class);
                 FaultyDisk.failSyncsOfThisProcess(false);
                 assertThatThrownBy(() -> log.write(new FrameId(KEPT + 1, 1), payload(KEPT + 1))
                                 .join())
                         .hasRootCauseInstanceOf(IOException.class);
-                assertThatThrownBy(log::checkpoint).isInstanceOf(IOException.class);
+                assertThatThrownBy(log::flushDescribed).isInstanceOf(IOException.class);
             }
             default -> throw new IllegalArgumentException(args[0]);
         }

@@ -179,7 +179,9 @@ class ForgottenVoteTest extends OnFaultyDisk {
         }
 
         @Override
-        protected void store(EntryId appliedUpTo) {}
+        protected Step capture(EntryId appliedUpTo) {
+            return () -> {};
+        }
 
         @Override
         protected Object fetch(int leaderNode, long minIndex) {

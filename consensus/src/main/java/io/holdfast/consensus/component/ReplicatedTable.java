@@ -29,9 +29,12 @@ public interface ReplicatedTable {
 
     /**
      * Adds the changes since the last checkpoint to the update that stores the next one. If the update fails, the replica stops, so no
-     * table is asked twice for the same changes.
+     * table is asked twice for the same changes. Later entries may be applied before the update is written.
      */
     void store(ComponentRows rows, Update checkpoint) throws IOException;
+
+    /** Called when the update of the last {@link #store} is on disk. */
+    default void checkpointStored() throws IOException {}
 
     /**
      * Called for each batch that is appended to the log, before the next batch of its entry is decided. Called often, so it must be quick.

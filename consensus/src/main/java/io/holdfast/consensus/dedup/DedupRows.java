@@ -93,8 +93,9 @@ final class DedupRows {
         rows.writeAhead(update);
     }
 
-    /** Adds the deletion of all rows below this number to an update. */
-    void deleteBelow(long floor, Update update) throws IOException {
+    /** Deletes all rows below this number. A crash may bring them back. */
+    void deleteBelow(long floor) throws IOException {
+        Update update = new Update();
         scan(0, known -> {
             if (known.number() >= floor) {
                 return false;
@@ -105,6 +106,7 @@ final class DedupRows {
             }
             return true;
         });
+        rows.writeAhead(update);
     }
 
     // ---- keys

@@ -33,6 +33,8 @@ public final class DedupTable implements ReplicatedTable {
 
     private long nextNumber;
     private long floor;
+    /** The floor in the checkpoint that was stored last, or is being stored. */
+    private long storedFloor;
 
     DedupTable(ComponentRows stored, long knownMax) throws IOException {
         rows = new DedupRows(stored);
@@ -43,14 +45,22 @@ public final class DedupTable implements ReplicatedTable {
     }
 
     @Override
-    public void store(ComponentRows to, Update checkpoint) throws IOException {
+    public void store(ComponentRows to, Update checkpoint) {
         if (nextNumber > 0) {
             DedupState state = DedupState.newBuilder()
                     .setNextNumber(nextNumber)
                     .setFloor(floor)
                     .build();
             to.put(checkpoint, to.headKey(), state);
-            rows.deleteBelow(floor, checkpoint);
+            storedFloor = floor;
+        }
+    }
+
+    /** The checkpoint itself cannot delete the rows: an id may be added again before it is written. */
+    @Override
+    public void checkpointStored() throws IOException {
+        if (storedFloor > 0) {
+            rows.deleteBelow(storedFloor);
         }
     }
 

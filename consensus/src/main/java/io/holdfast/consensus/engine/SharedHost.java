@@ -25,16 +25,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
  * Runs the replicas of this node in one {@link GroupLoop loop}, with one {@link Journal journal}. It owns their threads. Any thread.
  */
 public final class SharedHost implements GroupHost, Closeable {
-    private static final int CHECKPOINT_THREADS = 2;
-    /** More than processors, because a replica that takes a checkpoint holds up its thread. */
+    /** More than processors, because a replica that waits for the disk holds up its thread. */
     private static final int APPLY_THREADS = 2 + 2 * Runtime.getRuntime().availableProcessors();
 
     private final Peer self;
@@ -43,8 +44,10 @@ public final class SharedHost implements GroupHost, Closeable {
     private final GroupLoop loop;
     private final ExecutorService workers =
             Executors.newFixedThreadPool(APPLY_THREADS, new DefaultThreadFactory("partition-apply", true));
-    private final ExecutorService checkpoints =
-            Executors.newFixedThreadPool(CHECKPOINT_THREADS, new DefaultThreadFactory("partition-checkpoint", true));
+    private final ExecutorService checkpointThreads = Executors.newFixedThreadPool(
+            CheckpointQueue.RUNNING_MAX, new DefaultThreadFactory("partition-checkpoint", true));
+    private final CheckpointQueue checkpoints =
+            new CheckpointQueue(checkpointThreads, System::nanoTime, LockSupport::parkNanos);
     private final ExecutorService events =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("partition-events", true));
     /** The groups that have a log here. */
@@ -182,6 +185,10 @@ public final class SharedHost implements GroupHost, Closeable {
 
     /** Takes a checkpoint if entries were applied since the last one. */
     CompletableFuture<Void> checkpoint(GroupId id, GroupMachine machine) {
+        return checkpoint(id, machine, checkpoints::request);
+    }
+
+    private CompletableFuture<Void> checkpoint(GroupId id, GroupMachine machine, Executor queue) {
         return CompletableFuture.runAsync(
                 () -> {
                     try {
@@ -193,7 +200,7 @@ public final class SharedHost implements GroupHost, Closeable {
                         throw new UncheckedIOException(e);
                     }
                 },
-                checkpoints);
+                queue);
     }
 
     // ---- on the loop
@@ -215,7 +222,8 @@ public final class SharedHost implements GroupHost, Closeable {
         journal.groupsThatNeedOldFiles().forEach(id -> {
             OpenGroup group = loop.groups().get(new GroupId(id));
             if (group != null && checkpointing.add(group.id())) {
-                checkpoint(group.id(), group.machine()).whenComplete((ok, failure) -> checkpointing.remove(group.id()));
+                checkpoint(group.id(), group.machine(), checkpoints::addForJournal)
+                        .whenComplete((ok, failure) -> checkpointing.remove(group.id()));
             }
         });
     }
@@ -251,7 +259,7 @@ public final class SharedHost implements GroupHost, Closeable {
             group.machine().close();
         }
         workers.shutdown();
-        checkpoints.shutdown();
+        checkpointThreads.shutdown();
         events.shutdown();
         journal.close();
     }

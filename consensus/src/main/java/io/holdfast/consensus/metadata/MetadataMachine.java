@@ -85,9 +85,9 @@ final class MetadataMachine extends GroupMachine {
     }
 
     @Override
-    protected void store(EntryId appliedUpTo) throws IOException {
+    protected Step capture(EntryId appliedUpTo) {
         MetadataImageRow row = image.toRow(appliedUpTo.index(), appliedUpTo.term(), nowMs);
-        tables.write(new Update().put(Table.CHECKPOINTS, GroupId.METADATA.bytes(), row.toByteArray()));
+        return () -> tables.write(new Update().put(Table.CHECKPOINTS, GroupId.METADATA.bytes(), row.toByteArray()));
     }
 
     @Override
@@ -118,7 +118,7 @@ final class MetadataMachine extends GroupMachine {
 
     /** Everything after a Raft index, for a node that does not vote: the commands, or the whole image if they are no longer available. */
     FollowMetadataResponse.Builder after(long index) {
-        synchronized (stateLock()) {
+        return locked(() -> {
             EntryId applied = lastApplied();
             FollowMetadataResponse.Builder answer =
                     FollowMetadataResponse.newBuilder().setAppliedIndex(Math.max(0, applied.index()));
@@ -126,18 +126,17 @@ final class MetadataMachine extends GroupMachine {
             return commands == null
                     ? answer.setImage(image.toRow(applied.index(), applied.term(), nowMs))
                     : answer.addAllCommands(commands);
-        }
+        });
     }
 
     void sendCheckpoint(long minIndex, Consumer<FetchCheckpointResponse> part) throws IOException {
-        MetadataImageRow row;
-        synchronized (stateLock()) {
+        MetadataImageRow row = locked(() -> {
             EntryId applied = lastApplied();
             if (applied.index() < minIndex) {
                 throw new IOException("metadata is applied only up to entry " + applied.index());
             }
-            row = image.toRow(applied.index(), applied.term(), nowMs);
-        }
+            return image.toRow(applied.index(), applied.term(), nowMs);
+        });
         part.accept(FetchCheckpointResponse.newBuilder()
                 .setStart(CheckpointStart.newBuilder().setMetadata(row))
                 .build());

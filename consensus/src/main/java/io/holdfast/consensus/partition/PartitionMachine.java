@@ -1,9 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.raft.CheckpointSource;
@@ -34,9 +32,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
@@ -142,19 +142,7 @@ final class PartitionMachine extends GroupMachine {
     }
 
     @Override
-    protected void prepareStore() {
-        PartitionLog open = log;
-        try {
-            if (open != null) {
-                open.prepareCheckpoint();
-            }
-        } catch (IOException e) {
-            // Either this log was closed meanwhile, or it remembers the failure and the checkpoint reports it.
-        }
-    }
-
-    @Override
-    protected void store(EntryId appliedUpTo) throws IOException {
+    protected Step capture(EntryId appliedUpTo) throws IOException {
         PartitionCheckpoint.Builder checkpoint = PartitionCheckpoint.newBuilder()
                 .setAppliedIndex(appliedUpTo.index())
                 .setAppliedTerm(appliedUpTo.term())
@@ -163,10 +151,18 @@ final class PartitionMachine extends GroupMachine {
         if (members != null) {
             checkpoint.setMembers(ByteString.copyFrom(members.duplicate()));
         }
-        CheckpointRows.addLog(checkpoint, log().checkpoint());
+        CheckpointRows.addLog(checkpoint, log().describe());
         addRecordsEnd(checkpoint);
-        state().store(checkpoint);
-        log().checkpointStored();
+        Update components = state().capture(checkpoint);
+        return () -> {
+            log().flushDescribed();
+            rows.store(checkpoint.build(), components);
+            ask(stored -> {
+                stored.checkpointStored();
+                return stored;
+            });
+            log().checkpointStored();
+        };
     }
 
     /** Lets a hibernated replica tell where its records end without opening its files. */
@@ -254,13 +250,31 @@ final class PartitionMachine extends GroupMachine {
     // ---- apply
 
     @Override
+    protected void awaitRoom() throws IOException {
+        replacing.readLock().lock();
+        try {
+            log().flushIfFarBehind();
+        } finally {
+            replacing.readLock().unlock();
+        }
+    }
+
+    @Override
     protected ByteBuffer execute(EntryId id, ByteBuffer command) throws IOException {
-        CodedInputStream bytes = UnsafeByteOperations.unsafeWrap(command).newCodedInput();
-        bytes.enableAliasing(true); // the payload is not copied
-        PartitionCommand parsed = PartitionCommand.parseFrom(bytes);
-        ByteString payload = parsed.getAppend().getPayload();
-        if (!payload.isEmpty()) {
-            log().ensureWritten(frame(id), payload.asReadOnlyByteBuffer());
+        return execute(id, CommandBytes.parse(command), command);
+    }
+
+    @Override
+    protected @Nullable ByteBuffer tryExecute(EntryId id, ByteBuffer command) throws IOException {
+        PartitionCommand parsed = CommandBytes.parse(command);
+        boolean isQuick = PartitionState.isQuick(parsed)
+                && (parsed.getAppend().getPayload().isEmpty() || log().takesAtOnce(frame(id)));
+        return isQuick ? execute(id, parsed, command) : null;
+    }
+
+    private ByteBuffer execute(EntryId id, PartitionCommand parsed, ByteBuffer command) throws IOException {
+        if (!parsed.getAppend().getPayload().isEmpty()) {
+            log().ensureWritten(frame(id), CommandBytes.payload(command));
         }
         PartitionReply reply = state().apply(parsed, frame(id), log());
         // Before the entry counts as applied, so that a read which has waited for the entry finds its records.
@@ -271,9 +285,7 @@ final class PartitionMachine extends GroupMachine {
 
     /** Asks the state a short question, under the state lock. */
     <T> T ask(PartitionState.Question<T> question) throws IOException {
-        synchronized (stateLock()) {
-            return question.of(state());
-        }
+        return locked(() -> question.of(state()));
     }
 
     /** A component's table, for the questions that its class allows any thread to ask at any time. */
@@ -302,33 +314,30 @@ final class PartitionMachine extends GroupMachine {
      * @throws IOException if the rewrite failed or the replica was closed meanwhile; the log is then unchanged
      */
     long rewrite(long appendedBeforeMs, BooleanSupplier stop) throws IOException {
-        PartitionLog before;
-        SegmentRewrite rewrite;
-        synchronized (stateLock()) {
-            if (isBusy()) {
-                return -1;
-            }
-            before = log();
-            rewrite = before.rewrite(lastApplied().index(), appendedBeforeMs, compactedTo());
-        }
-        if (rewrite == null) {
+        PartitionLog before = log();
+        Optional<SegmentRewrite> chosen = locked(() -> isBusy() || before != log()
+                ? Optional.empty()
+                : Optional.ofNullable(before.rewrite(lastApplied().index(), appendedBeforeMs, compactedTo())));
+        if (chosen.isEmpty()) {
             return -1;
         }
-        boolean taken = false;
+        SegmentRewrite rewrite = chosen.get();
+        AtomicBoolean isTaken = new AtomicBoolean();
         try {
-            boolean done = rewrite.run(stop);
-            synchronized (stateLock()) {
-                taken = done && !isBusy() && before == log() && before.replace(rewrite);
-                if (taken) {
-                    checkpointAnew();
+            boolean isDone = rewrite.run(stop);
+            return betweenCheckpoints(() -> {
+                isTaken.set(isDone && locked(() -> !isBusy() && before == log() && before.replace(rewrite)));
+                if (!isTaken.get()) {
+                    return -1L;
                 }
-            }
+                checkpointAnew();
+                return rewrite.bytesBefore() - rewrite.bytesAfter();
+            });
         } finally {
-            if (!taken) {
+            if (!isTaken.get()) {
                 rewrite.discard();
             }
         }
-        return taken ? rewrite.bytesBefore() - rewrite.bytesAfter() : -1;
     }
 
     /** Compaction has covered the records below this offset. Any thread; takes no lock. */
@@ -348,15 +357,14 @@ final class PartitionMachine extends GroupMachine {
 
     /** Sends this replica's last checkpoint. Blocks. */
     void sendCheckpoint(FetchCheckpointRequest request, Consumer<FetchCheckpointResponse> part) throws IOException {
-        CheckpointTransfers.Outgoing outgoing;
-        synchronized (stateLock()) {
+        CheckpointTransfers.Outgoing outgoing = betweenCheckpoints(() -> {
             checkpoint(); // the newer, the fewer entries follow
             ensureCheckpoint(request.getMinIndex()); // even if another receiver then has to copy again
             if (rows.checkpoint() == null) {
                 throw new DamagedLogException(groupId() + " has lost its checkpoint");
             }
-            outgoing = transfers.open(request, stored());
-        }
+            return transfers.open(request, stored());
+        });
         try (outgoing) {
             outgoing.send(part);
         }
@@ -364,12 +372,12 @@ final class PartitionMachine extends GroupMachine {
 
     /** Opens the last checkpoint. The caller closes it. */
     StoredCheckpoint stored() throws IOException {
-        synchronized (stateLock()) {
+        return betweenCheckpoints(() -> {
             if (released) { // its files may be deleted
                 throw new IOException(groupId() + " is closed");
             }
             return StoredCheckpoint.last(paths, identity, rows);
-        }
+        });
     }
 
     @Override
@@ -447,9 +455,7 @@ final class PartitionMachine extends GroupMachine {
     }
 
     private long rowsGeneration() {
-        synchronized (stateLock()) {
-            return state().rowsGeneration();
-        }
+        return locked(() -> state().rowsGeneration());
     }
 
     private static void moveFrames(PartitionLog from, PartitionLog to, long afterIndex) throws IOException {

@@ -79,8 +79,12 @@ final class PartitionState {
         T of(PartitionState state) throws IOException;
     }
 
-    /** Stores the current state together with a checkpoint that already describes the log. */
-    void store(PartitionCheckpoint.Builder checkpoint) throws IOException {
+    /**
+     * Adds the current state to a checkpoint that already describes the log.
+     *
+     * @return the changed rows, which must be stored together with the checkpoint
+     */
+    Update capture(PartitionCheckpoint.Builder checkpoint) throws IOException {
         Update update = new Update();
         for (TableType<?> type : PartitionComponents.TABLES) {
             table(type).store(rows.of(type, rowsGeneration), update);
@@ -94,7 +98,14 @@ final class PartitionState {
         if (stable < checkpoint.getNextOffset()) {
             checkpoint.setStableOffset(stable);
         }
-        rows.store(checkpoint.build(), update);
+        return update;
+    }
+
+    /** The checkpoint that was captured last is on disk. */
+    void checkpointStored() throws IOException {
+        for (ReplicatedTable table : inOrder) {
+            table.checkpointStored();
+        }
     }
 
     /** The generation of this replica's rows; see {@link CheckpointRows}. */
@@ -103,6 +114,19 @@ final class PartitionState {
     }
 
     // ---- apply
+
+    /** Whether the command only appends records, and needs no rows from disk. */
+    static boolean isQuick(PartitionCommand command) {
+        if (!command.hasAppend() || command.getComponentsCount() > 0) {
+            return false;
+        }
+        for (BatchHeader batch : command.getAppend().getBatchesList()) {
+            if (batch.hasMessageIds() || batch.hasScheduled() || batch.hasDue()) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /**
      * Applies the command of an entry to the state and to the log.

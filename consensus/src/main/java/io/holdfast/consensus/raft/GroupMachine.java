@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * Base class of the state machines for Raft groups. It tracks the applied index, takes checkpoints, and copies a checkpoint from the leader
  * if the replica is too far behind. It does not know how entries are replicated: a {@link ReplicatedGroup} calls it.
  *
- * <p>Any thread may call. Apply, checkpoint and install exclude each other under {@link #stateLock}. The applied index changes after the
+ * <p>Any thread may call. Apply, install and the capture of a checkpoint exclude each other under the state lock ({@link #locked}). A
+ * checkpoint is flushed after that lock is released. The applied index changes after the
  * effect of an entry, never before. After an install, entries that the copied state already includes are skipped. After a crash, the replica
  * loads its last checkpoint and applies the entries after it again.
  */
@@ -26,7 +28,10 @@ public abstract class GroupMachine {
     private final GroupId groupId;
     private final GroupListener listener;
     private final Executor installer;
-    private final Object stateLock = new Object();
+    private final ReentrantLock stateLock = new ReentrantLock();
+    /** Held from the capture of a checkpoint until it is stored. Taken before the state lock. */
+    private final Object checkpointLock = new Object();
+
     private final Object fetchLock = new Object();
     private volatile @Nullable EntryLog log;
     /** Changed under the state lock. */
@@ -85,11 +90,20 @@ public abstract class GroupMachine {
     /** Applies one command. The caller that proposed it receives the result. */
     protected abstract ByteBuffer execute(EntryId id, ByteBuffer command) throws IOException;
 
-    /** Stores the current state durably, as of this entry. */
-    protected abstract void store(EntryId appliedUpTo) throws IOException;
+    /** As {@link #execute}, if that neither waits for the disk nor takes long. Otherwise it returns null, and changes nothing. */
+    protected @Nullable ByteBuffer tryExecute(EntryId id, ByteBuffer command) throws IOException {
+        return null;
+    }
 
-    /** Does work for the next {@link #store} that need not hold up entries. It may block, and must not rely on the state lock. */
-    protected void prepareStore() {}
+    /** Called before {@link #execute}, without the state lock. It may block until the disk has caught up. */
+    protected void awaitRoom() throws IOException {}
+
+    /**
+     * Captures the current state, as of this entry. Called under the state lock, so it must not flush.
+     *
+     * @return stores that state durably. It runs without the state lock, while later entries are applied, and before the next capture
+     */
+    protected abstract Step capture(EntryId appliedUpTo) throws IOException;
 
     /** Returns false while a peer is catching up, because the Raft log is purged after a checkpoint, and the peer still needs its entries. */
     protected boolean mayCheckpoint() {
@@ -153,8 +167,26 @@ public abstract class GroupMachine {
         members = fromCheckpoint.hasRemaining() ? fromCheckpoint : null;
     }
 
-    protected final Object stateLock() {
-        return stateLock;
+    /** Something that needs a lock, and has a result. */
+    protected interface Locked<T, E extends Exception> {
+        T get() throws E;
+    }
+
+    /** Runs a short action under the state lock. */
+    protected final <T, E extends Exception> T locked(Locked<T, E> action) throws E {
+        stateLock.lock();
+        try {
+            return action.get();
+        } finally {
+            stateLock.unlock();
+        }
+    }
+
+    /** Runs an action while no other thread stores or adopts a checkpoint. Do not call it under the state lock. */
+    protected final <T> T betweenCheckpoints(Locked<T, IOException> action) throws IOException {
+        synchronized (checkpointLock) {
+            return action.get();
+        }
     }
 
     /** The last log index of each follower; empty if this replica does not lead. */
@@ -163,8 +195,8 @@ public abstract class GroupMachine {
         return open == null ? new long[0] : open.followerEnds();
     }
 
-    /** A step of {@link #fetch}. */
-    protected interface FetchStep {
+    /** A step that uses the disk. */
+    protected interface Step {
         void run() throws IOException;
     }
 
@@ -174,7 +206,7 @@ public abstract class GroupMachine {
      *
      * @throws IOException if this machine is closed
      */
-    protected final void whileOpen(FetchStep step) throws IOException {
+    protected final void whileOpen(Step step) throws IOException {
         synchronized (fetchLock) {
             checkOpen();
             step.run();
@@ -187,47 +219,68 @@ public abstract class GroupMachine {
         }
     }
 
-    /** Ensures that there is a checkpoint of at least this index, for a peer that asks for one. Call it under the state lock. */
+    /** Ensures that there is a checkpoint of at least this index, for a peer that asks for one. Do not call it under the state lock. */
     protected final void ensureCheckpoint(long minIndex) throws IOException {
-        EntryId last = checkpointed;
-        if (lastApplied.index() < Math.max(0, minIndex) || damage != null) {
-            throw new IOException(groupId + " has applied entries up to " + lastApplied.index()
-                    + ", but a checkpoint of " + minIndex + " was requested");
-        }
-        if (last == null || last.index() < minIndex) {
-            storeIfChanged();
-        }
-    }
-
-    private void storeIfChanged() throws IOException {
-        if (!lastApplied.equals(checkpointed)) {
-            checkpointAnew();
+        synchronized (checkpointLock) {
+            EntryId last = checkpointed;
+            if (lastApplied.index() < Math.max(0, minIndex) || damage != null || closed) {
+                throw new IOException(groupId + " has applied entries up to " + lastApplied.index()
+                        + ", but a checkpoint of " + minIndex + " was requested");
+            }
+            if (last == null || last.index() < minIndex) {
+                checkpointAnew();
+            }
         }
     }
 
-    /** Stores changes that were made without an entry. Call it under the state lock. */
+    /** Stores a checkpoint, also of changes that were made without an entry. Do not call it under the state lock. */
     protected final void checkpointAnew() throws IOException {
-        EntryId now = lastApplied;
+        synchronized (checkpointLock) {
+            store(locked(() -> {
+                if (damage != null) { // an entry may have been applied in part
+                    throw new IOException(groupId + " has stopped: " + damage);
+                }
+                return captureNow();
+            }));
+        }
+    }
+
+    private record Captured(EntryId end, Step storing) {}
+
+    private Captured captureNow() throws IOException {
         try {
-            store(now);
-        } catch (IOException e) {
+            return new Captured(lastApplied, capture(lastApplied));
+        } catch (IOException | RuntimeException e) {
             stop(e);
             throw e;
         }
-        checkpointed = now;
+    }
+
+    /** A failure stops the replica, because the next capture would lack the changes of this one. */
+    private void store(Captured captured) throws IOException {
+        try {
+            captured.storing.run();
+        } catch (IOException | RuntimeException e) {
+            stop(e);
+            throw e;
+        }
+        checkpointed = captured.end;
     }
 
     // ---- called by the group
 
     /** Loads the last checkpoint. Called once, before anything else. */
     public final void open(EntryLog entries) throws IOException {
-        synchronized (stateLock) {
+        stateLock.lock();
+        try {
             log = entries;
             EntryId loaded = load(entries);
             checkpointed = loaded;
             if (loaded != null) {
                 lastApplied = loaded;
             }
+        } finally {
+            stateLock.unlock();
         }
     }
 
@@ -238,20 +291,52 @@ public abstract class GroupMachine {
      * @throws IllegalStateException if the entry cannot be applied; the replica has then stopped
      */
     public final ByteBuffer apply(EntryId id, ByteBuffer command) {
-        synchronized (stateLock) {
+        try {
+            awaitRoom();
+        } catch (IOException e) {
+            throw cannotApply(id, e);
+        }
+        stateLock.lock();
+        try {
+            return id.index() <= lastApplied.index() ? ByteBuffer.allocate(0) : executed(id, execute(id, command));
+        } catch (IOException | RuntimeException | Error e) { // also if threads or memory are short
+            throw cannotApply(id, e);
+        } finally {
+            stateLock.unlock();
+        }
+    }
+
+    /**
+     * As {@link #apply}, for a thread that must not wait.
+     *
+     * @return null if the entry could wait for a lock or for the disk. Nothing has changed then
+     */
+    public final @Nullable ByteBuffer tryApply(EntryId id, ByteBuffer command) {
+        if (!stateLock.tryLock()) {
+            return null;
+        }
+        try {
             if (id.index() <= lastApplied.index()) {
                 return ByteBuffer.allocate(0);
             }
-            try {
-                ByteBuffer reply = execute(id, command);
-                lastApplied = id;
-                applied();
-                return reply;
-            } catch (IOException | RuntimeException | Error e) { // also if threads or memory are short
-                stop(e);
-                throw new IllegalStateException(groupId + " cannot apply entry " + id.index(), e);
-            }
+            ByteBuffer reply = tryExecute(id, command);
+            return reply == null ? null : executed(id, reply);
+        } catch (IOException | RuntimeException | Error e) {
+            throw cannotApply(id, e);
+        } finally {
+            stateLock.unlock();
         }
+    }
+
+    private ByteBuffer executed(EntryId id, ByteBuffer reply) {
+        lastApplied = id;
+        applied();
+        return reply;
+    }
+
+    private IllegalStateException cannotApply(EntryId id, Throwable cause) {
+        stop(cause);
+        return new IllegalStateException(groupId + " cannot apply entry " + id.index(), cause);
     }
 
     /**
@@ -260,28 +345,40 @@ public abstract class GroupMachine {
      * @param newMembers the members of the group from this entry on, if its log does not keep them; otherwise null
      */
     public final void skip(EntryId id, @Nullable ByteBuffer newMembers) {
-        synchronized (stateLock) {
+        stateLock.lock();
+        try {
             if (id.index() > lastApplied.index()) {
                 members = newMembers == null ? members : newMembers;
                 lastApplied = id;
                 applied();
             }
+        } finally {
+            stateLock.unlock();
         }
     }
 
     /**
-     * Stores a checkpoint, unless there is a reason to wait.
+     * Stores a checkpoint, unless there is a reason to wait. Entries are applied while it is flushed.
      *
      * @return the last entry that the checkpoint includes; null if none was stored. The log must keep the entries after it
      */
     public final @Nullable EntryId checkpoint() throws IOException {
-        prepareStore();
-        synchronized (stateLock) {
-            if (closed || installed || damage != null || lastApplied.index() < 0 || !mayCheckpoint()) {
-                return null;
+        synchronized (checkpointLock) {
+            Captured captured;
+            stateLock.lock();
+            try {
+                if (closed || installed || damage != null || lastApplied.index() < 0 || !mayCheckpoint()) {
+                    return null;
+                }
+                if (lastApplied.equals(checkpointed)) {
+                    return lastApplied;
+                }
+                captured = captureNow();
+            } finally {
+                stateLock.unlock();
             }
-            storeIfChanged();
-            return lastApplied;
+            store(captured);
+            return captured.end;
         }
     }
 
@@ -311,25 +408,32 @@ public abstract class GroupMachine {
 
     private @Nullable EntryId copy(int leaderNode, EntryId firstInLog) throws IOException {
         long minIndex = firstInLog.index() - 1;
-        synchronized (stateLock) {
-            if (hasApplied(Math.max(0, minIndex)) || hasInLog(firstInLog)) {
-                return null;
-            }
+        if (locked(() -> hasApplied(Math.max(0, minIndex)) || hasInLog(firstInLog))) {
+            return null;
         }
         Object fetched = fetch(leaderNode, minIndex);
-        EntryId end = endOf(fetched);
-        synchronized (stateLock) {
-            checkOpen();
-            if (hasApplied(end.index()) || hasInLog(end)) {
-                return null;
+        synchronized (checkpointLock) {
+            stateLock.lock();
+            try {
+                return adoptIfNeeded(fetched);
+            } finally {
+                stateLock.unlock();
             }
-            EntryId adopted = adopt(fetched);
-            lastApplied = adopted;
-            checkpointed = adopted;
-            installed = true;
-            applied();
-            return adopted;
         }
+    }
+
+    private @Nullable EntryId adoptIfNeeded(Object fetched) throws IOException {
+        checkOpen();
+        EntryId end = endOf(fetched);
+        if (hasApplied(end.index()) || hasInLog(end)) {
+            return null;
+        }
+        EntryId adopted = adopt(fetched);
+        lastApplied = adopted;
+        checkpointed = adopted;
+        installed = true;
+        applied();
+        return adopted;
     }
 
     /**
@@ -408,8 +512,13 @@ public abstract class GroupMachine {
         synchronized (fetchLock) {
             closed = true;
         }
-        synchronized (stateLock) {
-            release();
+        synchronized (checkpointLock) {
+            stateLock.lock();
+            try {
+                release();
+            } finally {
+                stateLock.unlock();
+            }
         }
     }
 }

@@ -34,6 +34,8 @@ public final class ScheduleTable implements ReplicatedTable {
     private final Map<SchedulePosition, ByteString> added = new TreeMap<>();
     /** Positions removed since the last checkpoint, whose rows still exist. */
     private final Set<SchedulePosition> removed = new HashSet<>();
+    /** Those of them whose rows the checkpoint deletes that is being stored. */
+    private List<SchedulePosition> deleting = List.of();
 
     private long nextNumber;
     /** Written only by the apply thread. */
@@ -65,8 +67,14 @@ public final class ScheduleTable implements ReplicatedTable {
                     .build();
             to.put(checkpoint, to.headKey(), state);
         }
-        removed.forEach(position -> to.delete(checkpoint, rows.key(position)));
-        removed.clear();
+        deleting = List.copyOf(removed);
+        deleting.forEach(position -> to.delete(checkpoint, rows.key(position)));
+    }
+
+    @Override
+    public void checkpointStored() {
+        deleting.forEach(removed::remove);
+        deleting = List.of();
     }
 
     // ---- apply

@@ -170,7 +170,8 @@ class CompactionSimulationTest {
             if (rewrite != null) {
                 rewrite.run(() -> false);
                 assertThat(log.replace(rewrite)).isTrue();
-                log.checkpoint();
+                log.describe();
+                log.flushDescribed();
                 log.checkpointStored();
             }
         }

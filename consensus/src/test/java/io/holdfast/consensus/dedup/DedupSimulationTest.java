@@ -113,6 +113,14 @@ class DedupSimulationTest {
             stored.checkpoint(applied, offset);
         }
 
+        void checkpointWhileApplying(List<Entry> entries, String context) throws IOException {
+            stored.checkpoint(applied, offset, () -> {
+                while (applied < entries.size()) {
+                    apply(entries.get(applied), context);
+                }
+            });
+        }
+
         void restart() throws IOException {
             stored.restart();
             goOn();
@@ -160,6 +168,7 @@ class DedupSimulationTest {
                 switch (random.nextInt(12)) {
                     case 0, 1 -> replica.checkpoint();
                     case 2 -> replica.restart();
+                    case 3 -> replica.checkpointWhileApplying(entries, context);
                     default -> {}
                 }
             }

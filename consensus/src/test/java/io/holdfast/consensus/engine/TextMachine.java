@@ -44,9 +44,7 @@ final class TextMachine extends GroupMachine {
     }
 
     List<String> texts() {
-        synchronized (stateLock()) {
-            return List.copyOf(texts);
-        }
+        return locked(() -> List.copyOf(texts));
     }
 
     @Override
@@ -88,8 +86,9 @@ final class TextMachine extends GroupMachine {
     }
 
     @Override
-    protected void store(EntryId appliedUpTo) {
-        disk.stored = new Stored(appliedUpTo, List.copyOf(texts), members());
+    protected Step capture(EntryId appliedUpTo) {
+        Stored captured = new Stored(appliedUpTo, List.copyOf(texts), members());
+        return () -> disk.stored = captured;
     }
 
     @Override
@@ -102,10 +101,8 @@ final class TextMachine extends GroupMachine {
     }
 
     private Object checkpointOf(long minIndex) throws IOException {
-        synchronized (stateLock()) {
-            ensureCheckpoint(minIndex);
-            return Objects.requireNonNull(disk.stored);
-        }
+        ensureCheckpoint(minIndex);
+        return Objects.requireNonNull(disk.stored);
     }
 
     @Override

@@ -85,7 +85,8 @@ class CheckpointCopyTest {
         }
         PartitionCheckpoint.Builder checkpoint =
                 PartitionCheckpoint.newBuilder().setAppliedIndex(index).setLogFolder("log-0");
-        CheckpointRows.addLog(checkpoint, log.checkpoint());
+        CheckpointRows.addLog(checkpoint, log.describe());
+        log.flushDescribed();
         sender.store(checkpoint.build(), new Update());
         log.checkpointStored();
     }

@@ -40,13 +40,24 @@ public final class TableReplica<T extends ReplicatedTable> {
 
     /** Stores the table, and what the test wants to find with it. */
     public void checkpoint(long appliedIndex, long nextOffset) throws IOException {
+        checkpoint(appliedIndex, nextOffset, () -> {});
+    }
+
+    /** Entries that are applied while a checkpoint is flushed. */
+    public interface Meanwhile {
+        void run() throws IOException;
+    }
+
+    public void checkpoint(long appliedIndex, long nextOffset, Meanwhile meanwhile) throws IOException {
         Update update = new Update();
         table.store(rows(), update);
         checkpoint = checkpoint.toBuilder()
                 .setAppliedIndex(appliedIndex)
                 .setNextOffset(nextOffset)
                 .build();
+        meanwhile.run();
         rows.store(checkpoint, update);
+        table.checkpointStored();
     }
 
     /** Of the last checkpoint. */

@@ -49,8 +49,8 @@ public class Forgetful extends GroupMachine {
     }
 
     @Override
-    protected void store(EntryId appliedUpTo) {
-        disk.set(appliedUpTo);
+    protected Step capture(EntryId appliedUpTo) {
+        return () -> disk.set(appliedUpTo);
     }
 
     @Override

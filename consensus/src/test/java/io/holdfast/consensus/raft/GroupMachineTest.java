@@ -11,10 +11,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a replica does when the leader has it copy a checkpoint. */
+/** How a replica takes a checkpoint, and what it does when the leader has it copy one. */
 class GroupMachineTest {
     @Test
     void aReplicaThatHasNothingCopies() {
@@ -95,6 +96,30 @@ class GroupMachineTest {
         assertThat(fatal).containsExactly(full, full);
     }
 
+    @Test
+    void entriesAreAppliedWhileACheckpointIsFlushed() throws IOException {
+        Machine machine = new Machine(0);
+        machine.hasApplied(1);
+        machine.duringCapture = () -> assertThat(tryOnAnotherThread(machine, 2)).isNull();
+        machine.duringStore = () -> {
+            assertThat(tryOnAnotherThread(machine, 2)).isNotNull();
+            assertThat(machine.checkpointed()).isNull();
+        };
+
+        assertThat(machine.checkpoint()).isEqualTo(new EntryId(3, 1));
+
+        assertThat(machine.steps).containsExactly("execute 2", "store 1");
+        assertThat(machine.checkpointed()).isEqualTo(new EntryId(3, 1));
+        assertThat(machine.lastApplied()).isEqualTo(new EntryId(3, 2));
+    }
+
+    private static @Nullable ByteBuffer tryOnAnotherThread(Machine machine, long index) {
+        return CompletableFuture.supplyAsync(
+                        () -> machine.tryApply(new EntryId(3, index), ByteBuffer.allocate(1)),
+                        task -> new Thread(task).start())
+                .join();
+    }
+
     private static @Nullable EntryId ask(Machine machine, long firstInLog) {
         return machine.install(2, new EntryId(4, firstInLog)).join();
     }
@@ -103,6 +128,8 @@ class GroupMachineTest {
         final List<String> steps = new ArrayList<>();
         final long leadersCheckpoint;
         Runnable duringFetch = () -> {};
+        Runnable duringCapture = () -> {};
+        Runnable duringStore = () -> {};
         /** Of commands and checkpoints. */
         @Nullable
         IOException failure;
@@ -131,11 +158,21 @@ class GroupMachineTest {
         }
 
         @Override
-        protected void store(EntryId appliedUpTo) throws IOException {
-            if (failure != null) {
-                throw failure;
-            }
-            steps.add("store " + appliedUpTo.index());
+        protected ByteBuffer tryExecute(EntryId id, ByteBuffer command) {
+            steps.add("execute " + id.index());
+            return command;
+        }
+
+        @Override
+        protected Step capture(EntryId appliedUpTo) {
+            duringCapture.run();
+            return () -> {
+                if (failure != null) {
+                    throw failure;
+                }
+                duringStore.run();
+                steps.add("store " + appliedUpTo.index());
+            };
         }
 
         @Override

@@ -82,7 +82,9 @@ class RatisMachineTest {
         }
 
         @Override
-        protected void store(EntryId appliedUpTo) {}
+        protected Step capture(EntryId appliedUpTo) {
+            return () -> {};
+        }
 
         @Override
         protected Object fetch(int leaderNode, long minIndex) {

@@ -63,6 +63,14 @@ class ScheduleSimulationTest {
             stored.checkpoint(applied, 0);
         }
 
+        void checkpointWhileApplying(List<Entry> entries, String context) throws IOException {
+            stored.checkpoint(applied, 0, () -> {
+                while (applied < entries.size()) {
+                    apply(entries.get(applied), context);
+                }
+            });
+        }
+
         void restart() throws IOException {
             stored.restart();
             applied = stored.appliedIndex();
@@ -99,6 +107,7 @@ class ScheduleSimulationTest {
                 switch (random.nextInt(12)) {
                     case 0, 1 -> replica.checkpoint();
                     case 2 -> replica.restart();
+                    case 3 -> replica.checkpointWhileApplying(entries, context);
                     default -> {}
                 }
             }

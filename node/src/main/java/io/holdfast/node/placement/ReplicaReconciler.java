@@ -256,7 +256,7 @@ public final class ReplicaReconciler implements Closeable {
                             config.producers().idleExpiry().toMillis(),
                             config.producers().namedIdleExpiry().toMillis(),
                             config.producers().perPartitionMax());
-            replica.group().checkpoint(); // last: it holds a lock during its flush, for which the eviction would wait
+            replica.group().checkpoint();
         }
     }
 

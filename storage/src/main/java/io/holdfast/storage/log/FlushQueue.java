@@ -2,11 +2,13 @@ package io.holdfast.storage.log;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class FlushQueue {
     /** A flush of more bytes would delay those who wait for it, or for other data on the disk. */
     static final long BEHIND_BYTES_MAX = 256 << 10;
+    /** A flush of fewer bytes costs mostly its fixed price, so they are not worth a write-back. */
+    static final long WRITE_BACK_BYTES_MIN = 128 << 10;
+    /** With more bytes behind, the write-back does not keep up, and the writer must flush. */
+    static final long FAR_BEHIND_BYTES = 8 << 20;
+
+    private final Executor writeBack;
 
     /** Held during a flush. */
     private final Object flushing = new Object();
-    /** Guards {@code waiting}, {@code behind} and {@code behindBytes}. */
+    /** Guards {@code waiting}, {@code behind}, {@code behindBytes} and {@code awaitsWriteBack}. */
     private final Object lock = new Object();
 
     private List<Written> waiting = new ArrayList<>();
@@ -32,9 +40,14 @@ final class FlushQueue {
     private Set<Segment> behind = new LinkedHashSet<>();
 
     private long behindBytes;
+    private boolean awaitsWriteBack;
 
     private volatile @Nullable IOException failure;
     private volatile long flushes;
+
+    FlushQueue(Executor writeBack) {
+        this.writeBack = writeBack;
+    }
 
     long flushes() {
         return flushes;
@@ -74,7 +87,7 @@ final class FlushQueue {
         }
     }
 
-    /** Leaves bytes that were written to the segment to the next flush, however many they are. */
+    /** Leaves bytes that were written to the segment to the next flush. */
     void leaveBehind(Segment segment, long bytes) {
         synchronized (lock) {
             behindBytes += bytes;
@@ -82,27 +95,47 @@ final class FlushQueue {
         }
     }
 
-    /** Flushes what was left to a later flush, if that is more than {@link #BEHIND_BYTES_MAX}. */
-    void flushIfFarBehind() throws IOException {
+    /** Asks for a write-back if enough bytes are left to a later flush. Does not block. */
+    void writeBackIfDue() {
+        synchronized (lock) {
+            if (awaitsWriteBack || behindBytes < WRITE_BACK_BYTES_MIN) {
+                return;
+            }
+            awaitsWriteBack = true;
+        }
+        writeBack.execute(this::writeBack);
+    }
+
+    private void writeBack() {
         synchronized (flushing) {
-            checkUsable();
             Set<Segment> segments;
             synchronized (lock) {
-                segments = behindBytes > BEHIND_BYTES_MAX ? takeBehind() : Set.of();
+                awaitsWriteBack = false;
+                segments = behindBytes >= WRITE_BACK_BYTES_MIN && failure == null ? takeBehind() : Set.of();
             }
-            force(segments);
+            try {
+                force(segments);
+            } catch (IOException e) {
+                // Either the log was closed meanwhile, or its next write or checkpoint reports the failure.
+            }
         }
     }
 
-    /** Flushes the segment, and everything that was left to a later flush. Returns when it is on disk. */
-    void flush(Segment segment) throws IOException {
+    boolean isFarBehind() {
+        synchronized (lock) {
+            return behindBytes > FAR_BEHIND_BYTES;
+        }
+    }
+
+    /** Flushes these segments, and everything that was left to a later flush. Returns when it is on disk. */
+    void flush(Collection<Segment> wanted) throws IOException {
         synchronized (flushing) {
             checkUsable();
             Set<Segment> segments;
             synchronized (lock) {
                 segments = takeBehind();
             }
-            segments.add(segment);
+            segments.addAll(wanted);
             force(segments);
         }
     }

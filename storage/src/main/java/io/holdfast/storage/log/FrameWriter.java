@@ -82,6 +82,18 @@ final class FrameWriter {
             bytesWritten += bytes;
             flushes.leaveBehind(segment, bytes);
         }
+        flushes.writeBackIfDue();
+    }
+
+    /** Whether the frame goes into a segment that exists. */
+    boolean hasSegmentFor(FrameId id) {
+        List<Segment> current = segments.current();
+        return !current.isEmpty() && takes(current.get(current.size() - 1), id);
+    }
+
+    /** After a truncation, an index can be lower than the first one of the segment. That also ends the segment. */
+    private boolean takes(Segment last, FrameId id) {
+        return last.size() < settings.segmentBytesMax() && !isSealed(last) && last.firstIndex() <= id.index();
     }
 
     private Segment segmentFor(FrameId id) throws IOException {
@@ -90,8 +102,7 @@ final class FrameWriter {
             return segments.create(0, id.index());
         }
         Segment last = current.get(current.size() - 1);
-        // After a truncation, an index can be lower than the first one of the segment. That also ends the segment.
-        if (last.size() < settings.segmentBytesMax() && !isSealed(last) && last.firstIndex() <= id.index()) {
+        if (takes(last, id)) {
             return last;
         }
         // A rewritten segment has the number of its first source. Files of the other sources may still exist.

@@ -1,34 +1,23 @@
 package io.holdfast.storage.log;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The part of a log that the apply thread uses. It decides which records exist, and describes the log in checkpoints. {@link PartitionLog}
+ * The part of a log that the apply thread uses. It decides which records exist. {@link PartitionLog}
  * documents the operations. Only for the apply thread, or for a thread that excludes it.
  */
 final class LogApplier {
     private final SegmentList segments;
     private final PendingFrames pending;
     private final LogOffsets offsets;
-    private final FlushQueue flushes;
     private final WriteBuffers buffers;
-    private LogCheckpoint checkpointed;
 
-    LogApplier(
-            SegmentList segments,
-            PendingFrames pending,
-            LogOffsets offsets,
-            FlushQueue flushes,
-            WriteBuffers buffers,
-            LogCheckpoint checkpoint) {
+    LogApplier(SegmentList segments, PendingFrames pending, LogOffsets offsets, WriteBuffers buffers) {
         this.segments = segments;
         this.pending = pending;
         this.offsets = offsets;
-        this.flushes = flushes;
         this.buffers = buffers;
-        this.checkpointed = checkpoint;
     }
 
     void apply(FrameId id, long appendMs, List<AcceptedBatch> accepted) throws IOException {
@@ -91,28 +80,6 @@ final class LogApplier {
                 }
                 end = segment.baseOffset();
             }
-        }
-    }
-
-    LogCheckpoint checkpoint() throws IOException {
-        flushes.checkUsable();
-        List<SegmentState> states = new ArrayList<>();
-        for (Segment segment : segments.current()) {
-            SegmentState state = segment.state();
-            if (!checkpointed.segments().contains(state)) {
-                flushes.flush(segment);
-                segment.forceIndex();
-            }
-            states.add(state);
-        }
-        checkpointed = new LogCheckpoint(offsets.start(), offsets.next(), List.copyOf(states));
-        return checkpointed;
-    }
-
-    void checkpointStored() throws IOException {
-        for (Segment segment : segments.releaseRetired()) {
-            flushes.forget(segment);
-            segment.delete();
         }
     }
 }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Raft's side, {@link FrameWriter}: one thread at a time calls {@code write}, {@code writeBehind} and {@code truncate}, under
  *       Raft's log lock.
  *   <li>The apply thread's side, {@link LogApplier}: the apply thread calls {@code apply}, {@code begin}, {@code skip}, {@code trim},
- *       {@code remove}, {@code replace}, {@code checkpoint} and {@code checkpointStored}, or a thread that excludes it.
+ *       {@code remove}, {@code replace} and {@code describe}, or a thread that excludes it.
+ *   <li>{@link LogCheckpoints}: one thread at a time calls {@code describe}, {@code flushDescribed} and {@code checkpointStored}.
  *   <li>The readers' side, {@link LogReader} and {@link PayloadReader}, and everything else: any thread.
  * </ul>
  *
@@ -47,9 +48,10 @@ public final class PartitionLog implements Closeable {
     private final SegmentList segments;
     private final PendingFrames pending = new PendingFrames();
     private final LogOffsets offsets;
-    private final FlushQueue flushes = new FlushQueue();
+    private final FlushQueue flushes;
     private final FrameWriter writer;
     private final LogApplier applier;
+    private final LogCheckpoints checkpoints;
     private final LogReader reader;
     private final PayloadReader payloads;
 
@@ -62,8 +64,10 @@ public final class PartitionLog implements Closeable {
                 .mapToLong(SegmentState::id)
                 .max()
                 .orElse(-1);
+        this.flushes = new FlushQueue(settings.writeBack());
         this.writer = new FrameWriter(segments, pending, flushes, settings, rewritten);
-        this.applier = new LogApplier(segments, pending, offsets, flushes, settings.buffers(), checkpoint);
+        this.applier = new LogApplier(segments, pending, offsets, settings.buffers());
+        this.checkpoints = new LogCheckpoints(segments, offsets, flushes, checkpoint);
         this.reader = new LogReader(segments, offsets);
         this.payloads = new PayloadReader(segments, pending);
     }
@@ -166,11 +170,27 @@ public final class PartitionLog implements Closeable {
 
     /**
      * Appends the payload of a committed entry, unless it was written before. For a Raft log that keeps all payloads until a checkpoint is
-     * durable: nothing is flushed before {@link #checkpoint}.
+     * durable. This call never flushes: {@link LogSettings#writeBack} and the next checkpoint do.
      */
     public void ensureWritten(FrameId id, ByteBuffer payload) throws IOException {
         try {
             writer.ensureWritten(id, payload);
+        } catch (IOException e) {
+            throw FailedWriteException.of(e);
+        }
+    }
+
+    /** Whether {@link #ensureWritten} needs neither a new file nor {@link #flushIfFarBehind} first. */
+    public boolean takesAtOnce(FrameId id) {
+        return writer.hasSegmentFor(id) && !flushes.isFarBehind();
+    }
+
+    /** Flushes if the write-back does not keep up with {@link #ensureWritten}. That slows the caller to the speed of the disk. */
+    public void flushIfFarBehind() throws IOException {
+        try {
+            if (flushes.isFarBehind()) {
+                flushes.flush(List.of());
+            }
         } catch (IOException e) {
             throw FailedWriteException.of(e);
         }
@@ -283,25 +303,25 @@ public final class PartitionLog implements Closeable {
     }
 
     /**
-     * Flushes everything that was applied so far, and describes it. The caller stores the description durably, and then calls {@link
-     * #checkpointStored}.
+     * Begins a checkpoint: describes everything that was applied so far, and touches no file. The caller then calls {@link
+     * #flushDescribed}, stores the description durably, and calls {@link #checkpointStored}. Entries may be applied meanwhile.
      */
-    public LogCheckpoint checkpoint() throws IOException {
+    public LogCheckpoint describe() {
+        return checkpoints.describe();
+    }
+
+    /** Returns when everything that {@link #describe} has named is on disk. */
+    public void flushDescribed() throws IOException {
         try {
-            return applier.checkpoint();
+            checkpoints.flush();
         } catch (IOException e) {
             throw FailedWriteException.of(e);
         }
     }
 
-    /** Does most of the flushing for the next {@link #checkpoint}, while entries are applied. Any thread. */
-    public void prepareCheckpoint() throws IOException {
-        flushes.flushIfFarBehind();
-    }
-
-    /** The last {@link #checkpoint} is durable. Deletes the files of trimmed and rewritten segments. */
+    /** The checkpoint is durable. Deletes the files of segments that were trimmed or rewritten before {@link #describe}. */
     public void checkpointStored() throws IOException {
-        applier.checkpointStored();
+        checkpoints.stored();
     }
 
     // ---- the readers' side

@@ -41,6 +41,10 @@ final class Segment implements Closeable {
     /** Null if no record was removed. */
     private volatile @Nullable RemovedOffsets removed;
 
+    private volatile boolean areNamesFlushed;
+    /** Whether the name of the file of removed offsets may not be on disk. */
+    private volatile boolean isRemovedNew;
+
     private Segment(
             SegmentName name,
             long firstIndex,
@@ -60,7 +64,7 @@ final class Segment implements Closeable {
     }
 
     /**
-     * Creates both files. Their names are durable when this returns.
+     * Creates both files. Their names are durable after the first {@link #force}.
      *
      * @param firstIndex Raft index of the first frame. No frame can have a lower index
      * @param rewrittenTo Raft index up to which frames may be missing; -1 if none are
@@ -72,7 +76,6 @@ final class Segment implements Closeable {
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
         GrowingFile.writeFully(channel, new SegmentHeader(identity, firstIndex).encode(), 0);
         BatchIndex index = BatchIndex.create(name.in(directory, INDEX_SUFFIX));
-        DurableDirectory.force(directory);
         return new Segment(name, firstIndex, rewrittenTo, directory, channel, index, HEADER_BYTES, HEADER_BYTES);
     }
 
@@ -123,6 +126,7 @@ final class Segment implements Closeable {
             long rewrittenTo = state == null ? -1 : state.rewrittenTo();
             long known = access == Access.WRITE ? size : applied;
             Segment segment = new Segment(name, firstIndex, rewrittenTo, directory, channel, index, known, applied);
+            segment.areNamesFlushed = state != null;
             if (index.count() > 0) {
                 segment.baseOffset = index.get(0).baseOffset();
             }
@@ -178,7 +182,7 @@ final class Segment implements Closeable {
             try {
                 if (gone == null) {
                     gone = RemovedOffsets.create(name.in(directory, REMOVED_SUFFIX));
-                    DurableDirectory.force(directory);
+                    isRemovedNew = true;
                 }
                 gone.add(ranges);
             } catch (IOException e) {
@@ -276,6 +280,10 @@ final class Segment implements Closeable {
 
     void force() throws IOException {
         data.force();
+        if (!areNamesFlushed) {
+            DurableDirectory.force(directory);
+            areNamesFlushed = true;
+        }
     }
 
     /** Flushes the index and the removed offsets. */
@@ -284,6 +292,10 @@ final class Segment implements Closeable {
         RemovedOffsets gone = removed;
         if (gone != null) {
             gone.force();
+            if (isRemovedNew) {
+                DurableDirectory.force(directory);
+                isRemovedNew = false;
+            }
         }
     }
 

@@ -121,12 +121,15 @@ final class SegmentList implements Closeable {
         retired = List.copyOf(all);
     }
 
-    /** Removes the retired segments and returns them. The caller deletes their files. */
-    synchronized List<Segment> releaseRetired() {
-        List<Segment> released = retired;
-        payloadsFrom = Math.max(payloadsFrom, payloadsFrom(segments));
-        retired = List.of();
-        return released;
+    /**
+     * Removes retired segments. The caller deletes their files.
+     *
+     * @param kept the segments of the checkpoint that is on disk
+     */
+    synchronized void release(List<Segment> released, List<Segment> kept) {
+        payloadsFrom = Math.max(payloadsFrom, payloadsFrom(kept));
+        retired =
+                retired.stream().filter(segment -> !released.contains(segment)).toList();
     }
 
     @Override

@@ -199,7 +199,8 @@ class PartitionLogSimulationTest {
         }
 
         private void takeCheckpoint() throws Exception {
-            checkpoint = log.checkpoint();
+            checkpoint = log.describe();
+            log.flushDescribed();
             log.checkpointStored();
             checkpointIndex = applied;
             checkpointTerm = term;

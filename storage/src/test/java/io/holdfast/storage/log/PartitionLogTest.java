@@ -94,20 +94,69 @@ class PartitionLogTest {
     }
 
     @Test
-    void shouldFlushCommittedPayloadsOnlyForACheckpoint(@TempDir Path folder) throws Exception {
-        try (PartitionLog log = PartitionLog.open(
-                folder, new LogIdentity(1, 1), new LogSettings(1 << 20), LogCheckpoint.EMPTY, ExpectedFrames.NONE)) {
-            log.ensureWritten(new FrameId(1, 1), Batches.of("one"));
-            log.ensureWritten(new FrameId(2, 1), Batches.of("two"));
-            log.ensureWritten(new FrameId(2, 1), Batches.of("two"));
-            log.prepareCheckpoint();
-            assertThat(log.flushes()).isZero();
-            assertThat(log.pendingAfter(0)).hasSize(2);
+    void shouldWriteCommittedPayloadsBackWhenEnoughOfThemWait() throws Exception {
+        List<Runnable> writeBacks = new ArrayList<>();
+        PartitionLog log = openWithWriteBack(writeBacks);
+        log.ensureWritten(new FrameId(1, 1), Batches.of("one"));
+        log.ensureWritten(new FrameId(2, 1), Batches.of("two"));
+        log.ensureWritten(new FrameId(2, 1), Batches.of("two"));
+        assertThat(writeBacks).isEmpty();
+        assertThat(log.pendingAfter(0)).hasSize(2);
 
-            log.ensureWritten(new FrameId(3, 1), Batches.of("x".repeat((int) FlushQueue.BEHIND_BYTES_MAX)));
-            log.prepareCheckpoint();
-            assertThat(log.flushes()).isEqualTo(1);
-        }
+        log.ensureWritten(new FrameId(3, 1), ByteBuffer.allocate((int) FlushQueue.WRITE_BACK_BYTES_MIN));
+        log.ensureWritten(new FrameId(4, 1), Batches.of("four"));
+        assertThat(log.flushes()).isZero();
+        assertThat(writeBacks).hasSize(1);
+        writeBacks.remove(0).run();
+        assertThat(log.flushes()).isEqualTo(1);
+
+        log.ensureWritten(new FrameId(5, 1), ByteBuffer.allocate((int) FlushQueue.WRITE_BACK_BYTES_MIN));
+        assertThat(writeBacks).hasSize(1);
+    }
+
+    @Test
+    void shouldLetTheWriterFlushIfTheWriteBackDoesNotKeepUp() throws Exception {
+        PartitionLog log = openWithWriteBack(new ArrayList<>());
+        assertThat(log.takesAtOnce(new FrameId(1, 1))).as("without a segment").isFalse();
+        log.ensureWritten(new FrameId(1, 1), ByteBuffer.allocate((int) FlushQueue.FAR_BEHIND_BYTES / 2));
+        log.flushIfFarBehind();
+        assertThat(log.flushes()).isZero();
+        assertThat(log.takesAtOnce(new FrameId(2, 1))).isTrue();
+
+        log.ensureWritten(new FrameId(2, 1), ByteBuffer.allocate((int) FlushQueue.FAR_BEHIND_BYTES / 2));
+        assertThat(log.takesAtOnce(new FrameId(3, 1))).isFalse();
+        log.flushIfFarBehind();
+
+        assertThat(log.flushes()).isEqualTo(1);
+        assertThat(log.takesAtOnce(new FrameId(3, 1))).isTrue();
+    }
+
+    private PartitionLog openWithWriteBack(List<Runnable> writeBacks) throws IOException {
+        LogSettings settings = new LogSettings(64 << 20, new WriteBuffers(1), writeBacks::add);
+        PartitionLog log = PartitionLog.open(directory, IDENTITY, settings, LogCheckpoint.EMPTY, ExpectedFrames.NONE);
+        opened.add(log);
+        return log;
+    }
+
+    @Test
+    void shouldKeepTheFilesOfACheckpointThatAreTrimmedWhileItIsStored() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        List<String> expected = fill(log, 1, 60);
+        assertThat(files(".batches")).hasSizeGreaterThan(1);
+        LogCheckpoint described = log.describe();
+
+        log.trim(log.nextOffset());
+        log.flushDescribed();
+        log.checkpointStored();
+
+        assertThat(log.payloadsFrom()).isZero();
+        assertThat(Batches.readAll(open(described), 700)).isEqualTo(expected);
+    }
+
+    private static LogCheckpoint checkpoint(PartitionLog log) throws IOException {
+        LogCheckpoint described = log.describe();
+        log.flushDescribed();
+        return described;
     }
 
     @Test
@@ -182,7 +231,7 @@ class PartitionLogTest {
     void shouldWriteAgainWhatTheRaftLogKept() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         List<String> expected = fill(log, 1, 3);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         log.write(new FrameId(4, 1), Batches.of("flushed")).join();
         int flushed = (int) Files.size(lastSegment());
         TreeMap<FrameId, ByteBuffer> kept = new TreeMap<>(Comparator.comparing(FrameId::index));
@@ -429,7 +478,7 @@ class PartitionLogTest {
         log.trim(120);
 
         assertThat(files(".batches")).hasSize(before);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         log.checkpointStored();
         assertThat(files(".batches").size()).isLessThan(before / 2 + 2);
         assertThat(Batches.readAll(log, 700)).isEqualTo(expected.subList(120, 200));
@@ -449,7 +498,7 @@ class PartitionLogTest {
         assertThat(log.readPayload(trimmed)).isEqualTo(payload);
         assertThat(log.payloadsFrom()).isZero();
 
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         log.checkpointStored();
         for (PartitionLog one : List.of(log, open(checkpoint))) {
             assertThatThrownBy(() -> one.readPayload(trimmed)).isInstanceOf(PayloadGoneException.class);
@@ -508,7 +557,7 @@ class PartitionLogTest {
             }
             if (index % 5 == 0) {
                 log.trim(index - 30);
-                log.checkpoint();
+                checkpoint(log);
                 log.checkpointStored();
             }
         }
@@ -538,7 +587,7 @@ class PartitionLogTest {
 
         List<String> left = List.of("0=old", far + 1 + "=kept");
         assertThat(Batches.readAll(log, 700)).isEqualTo(left);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         assertThat(Batches.readAll(open(checkpoint), 700)).isEqualTo(left);
         SegmentRewrite rewrite = log.rewrite(4, Long.MAX_VALUE, Long.MAX_VALUE);
         assertThat(rewrite.run(() -> false)).isTrue();
@@ -580,7 +629,7 @@ class PartitionLogTest {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         fill(log, 1, 200);
         removeAndRewriteAll(log, 200);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         ByteBuffer batch = Batches.of("young");
         FrameId young = new FrameId(201, 1);
         log.write(young, batch).get();
@@ -599,7 +648,7 @@ class PartitionLogTest {
     void shouldCutAnIncompleteLastWrite() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         fill(log, 1, 10);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         log.write(new FrameId(11, 1), Batches.of("whole")).get();
         long whole = Files.size(lastSegment());
         log.write(new FrameId(12, 1), Batches.of("torn")).get();
@@ -645,7 +694,7 @@ class PartitionLogTest {
     void shouldRefuseDamageInTheMiddleAndLeaveTheFileAlone() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         fill(log, 1, 5);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         long start = Files.size(lastSegment());
         log.write(new FrameId(6, 1), Batches.of("six")).get();
         log.write(new FrameId(7, 1), Batches.of("seven")).get();
@@ -668,7 +717,7 @@ class PartitionLogTest {
     void shouldNoticeDamageOfWhatACheckpointVouchesFor() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         fill(log, 1, 100);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         Path segment = files(".batches").get(1);
         byte[] original = Files.readAllBytes(segment);
         byte[] bad = original.clone();
@@ -705,7 +754,7 @@ class PartitionLogTest {
     void shouldRefuseAnotherPartitionsSegment() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         fill(log, 1, 3);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
 
         assertThatThrownBy(() -> PartitionLog.open(
                         directory.resolve("log"), new LogIdentity(7, 4), SMALL, checkpoint, ExpectedFrames.NONE))
@@ -717,7 +766,7 @@ class PartitionLogTest {
     void shouldDropIndexEntriesPastTheCheckpoint() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         List<String> expected = fill(log, 1, 20);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         FrameId later = append(log, 21, "later");
 
         PartitionLog reopened = open(checkpoint, later);
@@ -733,7 +782,7 @@ class PartitionLogTest {
     void shouldBeReadBesideItsWriter() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         List<String> expected = fill(log, 1, 20);
-        LogCheckpoint checkpoint = log.checkpoint();
+        LogCheckpoint checkpoint = checkpoint(log);
         List<String> grown = new ArrayList<>(expected);
         append(log, 21, "later");
         grown.add("20=later");
@@ -748,7 +797,7 @@ class PartitionLogTest {
         log.apply(new FrameId(22, 1), 220, List.of(Batches.whole(unfinished)));
         grown.add("21=not applied");
         assertThat(Batches.readAll(log, 700)).isEqualTo(grown);
-        assertThat(Batches.readAll(open(log.checkpoint()), 700)).isEqualTo(grown);
+        assertThat(Batches.readAll(open(checkpoint(log)), 700)).isEqualTo(grown);
     }
 
     private PartitionLog open(LogCheckpoint checkpoint, FrameId... required) throws IOException {
