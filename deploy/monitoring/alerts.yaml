@@ -22,6 +22,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} damaged replicas that were not replaced"
           description: "Another replica is not healthy either, or no node can take a copy. See: holdfast cluster status --replicas, holdfast cluster events"
+      - alert: HoldfastJournalDamaged
+        expr: delta(holdfast_journal_damaged_files[1d]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file in its journal"
+          description: "The node replaces the file. Check its disk. Before you restart the node, run: holdfast scrub"
       - alert: HoldfastDiskFillsUp
         expr: predict_linear(holdfast_disk_free_bytes[1h], 4 * 3600) < 0
         for: 15m

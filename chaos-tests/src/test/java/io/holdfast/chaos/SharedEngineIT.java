@@ -3,6 +3,15 @@ package io.holdfast.chaos;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ScrubStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,5 +45,44 @@ class SharedEngineIT extends SharedCluster {
                     .isEmpty();
         }
         assertThat(cluster.dataDirectory(1).resolve("journal")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void shouldReplaceAFileOfTheJournalThatTheScrubFindsDamaged() throws Exception {
+        client.topics().create("scrubbed", 1, 3);
+        try (Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of("scrubbed", null, new byte[100])).join();
+        }
+        cluster.awaitCaughtUp(client, 2, "scrubbed", 0, 1, PATIENCE);
+        String address = cluster.node(2).address();
+
+        // The journal can drop the file by itself before the scrub reads it.
+        TestCluster.await("a scrub to find damage", PATIENCE, () -> {
+            ScrubStatus last = client.cluster().scrubStatus(address);
+            if (!last.running() && last.damaged().isEmpty()) {
+                damageNewestFile(cluster.dataDirectory(2).resolve("journal"));
+                client.cluster().startScrub(address);
+            }
+            return !last.running() && !last.damaged().isEmpty();
+        });
+
+        assertThat(client.cluster().scrubStatus(address).damaged()).allSatisfy(damage -> {
+            assertThat(damage.reason()).contains("journal");
+            assertThat(damage.repaired()).isTrue();
+        });
+        cluster.node(2).kill();
+        cluster.startAll();
+        cluster.awaitCaughtUp(client, 2, "scrubbed", 0, 1, PATIENCE);
+    }
+
+    private static void damageNewestFile(Path journal) {
+        try (Stream<Path> files = Files.list(journal)) {
+            Path newest = files.filter(file -> file.toString().endsWith(".journal"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+            Files.write(newest, new byte[4], StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -18,6 +18,16 @@ public record ScrubStatus(
         @Nullable Instant finished,
         List<Damage> damaged) {
 
-    /** A replica with damaged data. */
-    public record Damage(TopicPartition partition, String reason) {}
+    /**
+     * A replica with damaged data.
+     *
+     * @param partition its topic id is 0 if the data belongs to the whole node
+     * @param repaired whether the damage was in a file of the journal, and the node has replaced that file
+     */
+    public record Damage(TopicPartition partition, String reason, boolean repaired) {
+        /** Damage that is not repaired. */
+        public Damage(TopicPartition partition, String reason) {
+            this(partition, reason, false);
+        }
+    }
 }

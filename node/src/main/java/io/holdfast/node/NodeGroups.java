@@ -2,6 +2,7 @@ package io.holdfast.node;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
+import io.holdfast.consensus.engine.JournalHealth;
 import io.holdfast.consensus.engine.SharedHost;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -49,6 +50,8 @@ final class NodeGroups {
     final MetadataClient metadataClient;
     final ParentGates gates;
     final PartitionHost partitions;
+    /** Null without the shared engine. */
+    final @Nullable JournalHealth journal;
     /** Not started yet. */
     final ReplicaReconciler reconciler;
     /** Completes when the partitions that were active before the start are open again. */
@@ -83,6 +86,7 @@ final class NodeGroups {
         // Before the metadata group, whose elections would fill the log if a damaged journal ends the start.
         GroupHost engine =
                 isShared ? steps.started("shared engine", sharedGroups(base, state, raft, raftTls, onFatal)) : raft;
+        journal = engine instanceof SharedHost shared ? shared.journalHealth() : null;
         GroupEvents events = new GroupEvents(state, threads, onFatal);
         RemoteCheckpoints checkpoints = new RemoteCheckpoints(base.channels, addresses);
         metadata = new MetadataOpening(raft, base.identity, formation)

@@ -161,9 +161,17 @@ final class ClusterExamination {
         try {
             client.cluster().scrubStatus(node.address()).damaged().stream()
                     .filter(found -> found.partition().topicId() == 0)
-                    .forEach(found -> findings.problem(
-                            "node " + node.id() + " has damaged data: " + found.reason(),
-                            "holdfast node replace " + node.id() + " NEW; check the disk of this node"));
+                    .forEach(found -> {
+                        if (found.repaired()) {
+                            findings.warning(
+                                    "node " + node.id() + " had damaged data: " + found.reason(),
+                                    "check the disk of this node");
+                        } else {
+                            findings.problem(
+                                    "node " + node.id() + " has damaged data: " + found.reason(),
+                                    "holdfast node replace " + node.id() + " NEW; check the disk of this node");
+                        }
+                    });
         } catch (HoldfastException e) {
             if (e.reason() != ErrorReason.PERMISSION_DENIED) {
                 findings.warning(

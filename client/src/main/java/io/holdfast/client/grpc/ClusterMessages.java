@@ -123,7 +123,9 @@ public final class ClusterMessages {
                 status.hasFinished() ? CommonMessages.fromProto(status.getFinished()) : null,
                 status.getDamagedList().stream()
                         .map(damage -> new ScrubStatus.Damage(
-                                CommonMessages.fromProto(damage.getPartition()), damage.getReason()))
+                                CommonMessages.fromProto(damage.getPartition()),
+                                damage.getReason(),
+                                damage.getRepaired()))
                         .toList());
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.scrub;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.engine.JournalHealth;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.NodeIdentity;
@@ -20,18 +21,22 @@ import io.holdfast.v1.StartScrubResponse;
 import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the scrubber and adds its service to the server. */
 public final class ScrubServices implements AutoCloseable {
     private final NodeContext node;
     private final Scrubber scrubber;
 
-    public ScrubServices(NodeContext node, NodeIdentity identity, StateTables tables) throws IOException {
+    /** @param journal null without the shared engine */
+    public ScrubServices(NodeContext node, NodeIdentity identity, StateTables tables, @Nullable JournalHealth journal)
+            throws IOException {
         this.node = node;
         scrubber = new Scrubber(
                 node.state(),
                 identity,
                 tables,
+                journal,
                 node.config().scrubInterval(),
                 node.config().scrubBytesPerSecond());
         MetricRegistry registry = node.metrics().registry();
@@ -39,6 +44,8 @@ public final class ScrubServices implements AutoCloseable {
                 () -> scrubber.status().finishedMs());
         registry.register("holdfast.scrub.checked.bytes", (Gauge<Long>)
                 () -> scrubber.status().bytesChecked());
+        registry.register(
+                "holdfast.journal.damaged.files", (Gauge<Long>) () -> journal == null ? 0 : journal.damagedFiles());
         node.api()
                 .add(ApiService.of(ScrubServiceGrpc.getServiceDescriptor())
                         .unary(ScrubServiceGrpc.getGetScrubStatusMethod(), this::getStatus)
@@ -83,6 +90,10 @@ public final class ScrubServices implements AutoCloseable {
             result.setFinished(Timestamps.fromMillis(status.finishedMs()));
         }
         status.damaged().forEach((group, reason) -> result.addDamaged(damaged(group, reason)));
+        for (JournalScrub.Damage file : status.journal()) {
+            result.addDamaged(
+                    damaged(GroupId.METADATA, file.reason()).toBuilder().setRepaired(file.isRepaired()));
+        }
         return result.build();
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.scrub;
 
+import io.holdfast.consensus.engine.JournalHealth;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.partition.ReplicaLog.Checked;
 import io.holdfast.consensus.raft.GroupId;
@@ -11,15 +12,17 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the logs of all replicas on this node and the state tables, and verifies their checksums. It does this slowly every few days, and at full speed on
- * request. Damage is reported like that found by any other read, and the controller repairs it. It has a thread of its own; any thread may
- * call the methods.
+ * Reads the journal, the logs of all replicas on this node and the state tables, and verifies their checksums. It does this slowly every few
+ * days, and at full speed on request. Damage of a replica is reported like that found by any other read, and the controller repairs it.
+ * It has a thread of its own; any thread may call the methods.
  *
  * <p>Data in the page cache is not read from disk, so a damaged byte below it is only found in a later round.
  */
@@ -31,13 +34,14 @@ public final class Scrubber implements Closeable {
     private final ClusterState state;
     private final NodeIdentity identity;
     private final StateTables tables;
+    private final @Nullable JournalHealth journal;
     private final Duration interval;
     private final long bytesPerSecond;
     private final Object lock = new Object();
     // Guarded by {@code lock}.
     private boolean asked;
     private boolean closed;
-    private Status status = new Status(false, 0, 0, 0, Map.of());
+    private Status status = new Status(false, 0, 0, 0, Map.of(), List.of());
 
     /**
      * The current round, or the last one.
@@ -45,29 +49,42 @@ public final class Scrubber implements Closeable {
      * @param bytesTotal bytes to read, determined at the start of the round
      * @param finishedMs end of the last complete round; 0 if there was none
      * @param damaged damage found in the round
+     * @param journal damaged files of the journal that the round has found
      */
-    public record Status(
-            boolean running, long bytesChecked, long bytesTotal, long finishedMs, Map<GroupId, String> damaged) {}
+    record Status(
+            boolean running,
+            long bytesChecked,
+            long bytesTotal,
+            long finishedMs,
+            Map<GroupId, String> damaged,
+            List<JournalScrub.Damage> journal) {}
 
     /**
+     * @param journal null without the shared engine
      * @param interval time between the end of a round and the next one; zero to run only on request
      * @param bytesPerSecond speed of a regular round
      */
     public Scrubber(
-            ClusterState state, NodeIdentity identity, StateTables tables, Duration interval, long bytesPerSecond)
+            ClusterState state,
+            NodeIdentity identity,
+            StateTables tables,
+            @Nullable JournalHealth journal,
+            Duration interval,
+            long bytesPerSecond)
             throws IOException {
         this.state = state;
         this.identity = identity;
         this.tables = tables;
+        this.journal = journal;
         this.interval = interval;
         this.bytesPerSecond = bytesPerSecond;
-        this.status = new Status(false, 0, 0, identity.scrubbedMs(), Map.of());
+        this.status = new Status(false, 0, 0, identity.scrubbedMs(), Map.of(), List.of());
         Thread thread = new Thread(this::run, "scrub");
         thread.setDaemon(true);
         thread.start();
     }
 
-    public Status status() {
+    Status status() {
         synchronized (lock) {
             return status;
         }
@@ -78,7 +95,7 @@ public final class Scrubber implements Closeable {
         synchronized (lock) {
             asked = true;
             if (!status.running) {
-                status = new Status(true, 0, 0, status.finishedMs, Map.of());
+                status = new Status(true, 0, 0, status.finishedMs, Map.of(), List.of());
             }
             lock.notifyAll();
         }
@@ -113,7 +130,8 @@ public final class Scrubber implements Closeable {
                 .mapToLong(replica -> replica.log().bytesOnDisk())
                 .sum();
         Map<GroupId, String> damaged = new LinkedHashMap<>();
-        long checked = 0;
+        total += verifyJournal(total);
+        long checked = status().bytesChecked;
         for (Map.Entry<GroupId, PartitionReplica> one : replicas.entrySet()) {
             long before = checked;
             long offset = 0;
@@ -139,6 +157,31 @@ public final class Scrubber implements Closeable {
         finish(checked, damaged);
     }
 
+    /** Comes first, because damage there would cost the node its identity at the next start. Returns the size of the journal. */
+    private long verifyJournal(long otherBytes) throws InterruptedException {
+        synchronized (lock) {
+            status = new Status(true, 0, otherBytes, status.finishedMs, Map.of(), List.of());
+        }
+        if (journal == null) {
+            return 0;
+        }
+        try {
+            JournalScrub scrub = new JournalScrub(journal);
+            long total = otherBytes + scrub.bytes();
+            List<JournalScrub.Damage> found = scrub.run(PIECE_BYTES, bytes -> {
+                progress(status().bytesChecked + bytes, total, Map.of());
+                pace(bytes);
+            });
+            synchronized (lock) {
+                status = new Status(true, status.bytesChecked, total, status.finishedMs, Map.of(), found);
+            }
+            return scrub.bytes();
+        } catch (IOException e) {
+            LOG.info("the journal was not read completely: {}", e.getMessage());
+            return 0;
+        }
+    }
+
     /** The tables belong to the whole node, so their damage is listed under the metadata group. No copy repairs it. */
     private void verifyTables(Map<GroupId, String> damaged) {
         try {
@@ -153,11 +196,12 @@ public final class Scrubber implements Closeable {
 
     private void progress(long checked, long total, Map<GroupId, String> damaged) {
         synchronized (lock) {
-            status = new Status(true, checked, Math.max(total, checked), status.finishedMs, Map.copyOf(damaged));
+            status = new Status(
+                    true, checked, Math.max(total, checked), status.finishedMs, Map.copyOf(damaged), status.journal);
         }
     }
 
-    private void pace(int bytes) throws InterruptedException {
+    private void pace(long bytes) throws InterruptedException {
         synchronized (lock) {
             long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(1) * bytes / Math.max(1, bytesPerSecond);
             long left = until - System.nanoTime();
@@ -181,7 +225,7 @@ public final class Scrubber implements Closeable {
         LOG.info("verified {} bytes; {} replicas are damaged", checked, damaged.size());
         synchronized (lock) {
             asked = false;
-            status = new Status(false, checked, checked, now, Map.copyOf(damaged));
+            status = new Status(false, checked, checked, now, Map.copyOf(damaged), status.journal);
         }
     }
 
