@@ -4,6 +4,7 @@ import com.github.luben.zstd.ZstdOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.xerial.snappy.SnappyOutputStream;
@@ -19,13 +20,14 @@ public enum Compression {
     ZSTD;
 
     static final int CODE_MASK = 0x07;
+    private static final List<Compression> BY_CODE = List.of(values());
 
     static Compression of(int attributes) throws InvalidBatchException {
         int code = attributes & CODE_MASK;
-        if (code >= values().length) {
+        if (code >= BY_CODE.size()) {
             throw new InvalidBatchException("unknown compression code " + code);
         }
-        return values()[code];
+        return BY_CODE.get(code);
     }
 
     int code() {

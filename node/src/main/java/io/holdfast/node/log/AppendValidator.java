@@ -166,8 +166,13 @@ public final class AppendValidator {
     /** The local replica. Fails if it does not lead and would not become the leader when the partition is activated. */
     public PartitionReplica leaderReplica(GroupId group) {
         PartitionReplica replica = state.replica(group);
+        if (!draining && replica != null && replica.group().isLeader()) {
+            return replica;
+        }
         int leader = state.leader(group);
-        if (draining || replica == null || !(replica.group().isLeader() || willLead(replica, leader))) {
+        if (draining
+                || replica == null
+                || !(replica.group().isLeader() || willLead(replica, leader))) { // it may have just won
             state.checkNotDeleted(group);
             if (replica != null && replica.damage() != null && !replica.isSettled()) {
                 replica.activate(); // the replica cannot be opened, but the attempt informs the other nodes
