@@ -98,6 +98,8 @@ class ArchitectureTest {
                         "io.holdfast.node.tls")
                 .and()
                 .doNotHaveFullyQualifiedName("io.holdfast.node.NodeGroups")
+                .and()
+                .doNotHaveFullyQualifiedName("io.holdfast.node.SharedEngine")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.holdfast.consensus.ratis..", "io.holdfast.consensus.engine..")

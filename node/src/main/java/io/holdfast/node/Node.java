@@ -111,6 +111,8 @@ public final class Node implements Closeable {
         NodeServices services = new NodeServices(base, groups, state, steps);
         groups.reconciler.start();
         steps.started("reconciler", groups.reconciler);
+        groups.engineMove.start();
+        steps.started("engine move", groups.engineMove);
         steps.started(
                 "peer watch",
                 new PeerWatch(

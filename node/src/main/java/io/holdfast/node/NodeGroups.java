@@ -2,9 +2,6 @@ package io.holdfast.node;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
-import io.holdfast.consensus.engine.JournalHealth;
-import io.holdfast.consensus.engine.SharedHost;
-import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionComponents;
@@ -13,7 +10,6 @@ import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
 import io.holdfast.consensus.partition.PayloadReaders;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
-import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.schedule.ScheduleResources;
@@ -27,19 +23,20 @@ import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.metadata.MetadataFollower;
 import io.holdfast.node.metadata.MetadataOpening;
 import io.holdfast.node.peer.RemoteCheckpoints;
+import io.holdfast.node.placement.EngineMove;
+import io.holdfast.node.placement.EngineMover;
+import io.holdfast.node.placement.HandOvers;
 import io.holdfast.node.placement.ReplicaReconciler;
 import io.holdfast.node.queue.ImagePolicies;
 import io.holdfast.node.queue.ParentGates;
+import io.holdfast.node.replica.GroupHosts;
 import io.holdfast.node.replica.Hibernation;
 import io.holdfast.node.replica.LocalReplicas;
-import io.holdfast.storage.journal.JournalSettings;
+import io.holdfast.node.replica.ReplicaSeals;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /** The Raft groups of a node: its replica of the metadata, and its replicas of partitions. Immutable after the constructor. */
 final class NodeGroups {
@@ -50,10 +47,11 @@ final class NodeGroups {
     final MetadataClient metadataClient;
     final ParentGates gates;
     final PartitionHost partitions;
-    /** Null without the shared engine. */
-    final @Nullable JournalHealth journal;
+    final SharedEngine sharedEngine;
     /** Not started yet. */
     final ReplicaReconciler reconciler;
+    /** Not started yet. */
+    final EngineMove engineMove;
     /** Completes when the partitions that were active before the start are open again. */
     final CompletableFuture<Void> opened;
 
@@ -72,7 +70,7 @@ final class NodeGroups {
         PayloadReaders payloadReaders =
                 steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
         TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
-        boolean isShared = config.partitionEngine() == PartitionEngine.PARTITION_ENGINE_SHARED;
+        boolean hasChangedEngine = formation.formation().getHasChangedEngine();
         RatisHost raft = new RatisHost(
                 MetadataImage.peer(self),
                 state.clusterId(),
@@ -80,13 +78,13 @@ final class NodeGroups {
                 config.raftPort(),
                 base.data.resolve(DataParts.RAFT),
                 config.raft(),
-                !isShared,
+                hasChangedEngine || state.formedWith() == PartitionEngine.PARTITION_ENGINE_RATIS,
                 raftTls);
         steps.started("raft", raft);
         // Before the metadata group, whose elections would fill the log if a damaged journal ends the start.
-        GroupHost engine =
-                isShared ? steps.started("shared engine", sharedGroups(base, state, raft, raftTls, onFatal)) : raft;
-        journal = engine instanceof SharedHost shared ? shared.journalHealth() : null;
+        sharedEngine = steps.started("shared engine", new SharedEngine(base, state, raft, raftTls, onFatal));
+        GroupHosts hosts =
+                new GroupHosts(raft, sharedEngine, state.formedWith(), hasChangedEngine, base.identity.replicas());
         GroupEvents events = new GroupEvents(state, threads, onFatal);
         RemoteCheckpoints checkpoints = new RemoteCheckpoints(base.channels, addresses);
         metadata = new MetadataOpening(raft, base.identity, formation)
@@ -101,7 +99,6 @@ final class NodeGroups {
 
         gates = new ParentGates(state);
         partitions = new PartitionHost(
-                engine,
                 base.data.resolve(DataParts.PARTITIONS),
                 base.tables,
                 payloadReaders,
@@ -118,18 +115,12 @@ final class NodeGroups {
                         config.limits().partitionBytesInFlightMax(),
                         config.limits().nodeBytesInFlightMax()));
         Hibernation hibernation = new Hibernation(
-                activator -> new LocalReplicas(
-                        engine,
-                        partitions,
-                        base.identity,
-                        state,
-                        isShared ? Integer.MAX_VALUE : config.openMax(),
-                        activator),
+                activator -> new LocalReplicas(hosts, partitions, base.identity, state, config.openMax(), activator),
                 state,
                 base.channels,
                 threads.openers,
                 threads.timer,
-                isShared ? Duration.ZERO : config.hibernateAfter());
+                config.hibernateAfter());
         events.deliverTo(hibernation);
         MetadataFollower follower = new MetadataFollower(
                 metadata, config.initialNodes().keySet(), addresses, base.channels, threads.requests, threads.timer);
@@ -144,9 +135,23 @@ final class NodeGroups {
                 threads.openers,
                 threads.deleters,
                 threads.reconciler);
+        ReplicaSeals seals = new ReplicaSeals(hibernation.replicas(), hosts, partitions, base.identity, state);
+        engineMove = new EngineMove(
+                new EngineMover(
+                        state,
+                        metadata.group()::isReadyLeader,
+                        (command, patience) -> metadataClient
+                                .submit(command, patience)
+                                .thenCompose(reply -> metadataClient.applied(reply.getIndex(), patience)),
+                        System::nanoTime),
+                new HandOvers(seals, state, metadataClient, base.channels, threads.movers),
+                hosts,
+                base.identity,
+                state,
+                threads.reconciler);
         hibernation.restore();
         raft.start();
-        base.nodeOperations.serve(hibernation);
+        base.nodeOperations.serve(hibernation, engineMove.handOvers());
         opened = hibernation.openAgain(threads.starters);
         follower.start();
         steps.started("metadata follower", follower);
@@ -159,37 +164,6 @@ final class NodeGroups {
             known = base.greetings.addressOf(node);
         }
         return known.isEmpty() ? base.config.initialNodes().getOrDefault(node, "") : known;
-    }
-
-    /** The engine that runs all partitions of this node in one loop. It uses the port of Ratis. */
-    private static SharedHost sharedGroups(
-            NodeFoundation base,
-            ClusterState state,
-            RatisHost raft,
-            @Nullable TransportTls tls,
-            Consumer<String> onFatal)
-            throws IOException {
-        NodeConfig config = base.config;
-        SharedHost shared = new SharedHost(
-                MetadataImage.peer(base.identity.self()),
-                state.clusterId(),
-                base.data.resolve(DataParts.JOURNAL),
-                JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
-                Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
-                (channel, host, port) -> {
-                    if (tls != null) {
-                        tls.onOpened(channel, InetSocketAddress.createUnresolved(host, port));
-                    }
-                },
-                failure -> onFatal.accept("the journal of the partitions failed: " + failure.getMessage()
-                        + ". It is unknown which data reached the disk, so this process stops. The other"
-                        + " replicas have everything that was acknowledged"));
-        Runnable passAddresses = () -> shared.know(
-                state.image().nodes().values().stream().map(MetadataImage::peer).toList());
-        state.watch(passAddresses);
-        passAddresses.run();
-        raft.serve(SharedHost.preamble(), shared::accept);
-        return shared;
     }
 
     private static PartitionComponents components(NodeFoundation base, ClusterState state, ParentGates gates) {

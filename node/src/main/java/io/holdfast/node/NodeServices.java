@@ -85,7 +85,7 @@ final class NodeServices {
         ConsumerGroupServices consumerGroups =
                 steps.started("consumer groups", new ConsumerGroupServices(node, transactions));
         steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
-        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.journal));
+        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
         steps.started("compaction", new Compactor(state, config, base.registry));
         steps.started(
                 "index of subjects",

@@ -31,6 +31,9 @@ final class NodeThreads implements AutoCloseable {
     /** Deletes the replicas of deleted topics. */
     final ExecutorService deleters = pool("deleter", BLOCKING_THREADS);
 
+    /** Hands partitions over to another engine. A hand-over waits for other nodes, and must not hold up the openers. */
+    final ExecutorService movers = pool("mover", OPENER_THREADS);
+
     final ScheduledExecutorService timer = timer("timer");
     final ScheduledExecutorService reconciler = timer("reconciler");
 
@@ -68,5 +71,6 @@ final class NodeThreads implements AutoCloseable {
         openers.shutdownNow();
         starters.shutdownNow();
         deleters.shutdownNow();
+        movers.shutdownNow();
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.raft.ClosedState;
@@ -17,6 +18,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -107,6 +109,17 @@ public final class SharedHost implements GroupHost, Closeable {
     @Override
     public boolean hasSharedLog() {
         return true;
+    }
+
+    @Override
+    public ByteBuffer adopt(GroupId group, ClosedState state) throws IOException {
+        loop.call(() -> {
+            journal.delete(group.uuid());
+            journal.group(group.uuid()).vote(state.term(), self.name());
+            return group;
+        });
+        known.add(group);
+        return MembersFormat.encode(Members.of(Peer.names(state.members())));
     }
 
     @Override

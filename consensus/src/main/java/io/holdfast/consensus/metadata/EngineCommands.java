@@ -42,19 +42,21 @@ final class EngineCommands {
         if (target == image.engines().targetOr(command.getFormedWith())) {
             return image;
         }
-        List<TopicRow> cancelled = new ArrayList<>();
+        List<TopicRow> topics = new ArrayList<>();
         for (TopicRow topic : image.topics().values()) {
-            if (topic.getAssignmentsList().stream().anyMatch(partition -> partition.getHandOver() != 0)) {
-                TopicRow.Builder row = topic.toBuilder();
-                row.getAssignmentsBuilderList().forEach(PartitionAssignment.Builder::clearHandOver);
-                cancelled.add(row.build());
+            TopicRow.Builder row = topic.toBuilder();
+            for (PartitionAssignment.Builder partition : row.getAssignmentsBuilderList()) {
+                partition
+                        .setEngine(Engines.of(partition.build(), command.getFormedWith()))
+                        .clearHandOver();
             }
+            topics.add(row.build());
         }
         context.events().add("the partitions move to the engine " + Engines.name(target));
         return image.with(
                 context.index(),
                 new Engines(target, context.nowMs()),
-                image.section(Topics.class).with(cancelled));
+                image.section(Topics.class).with(topics));
     }
 
     private MetadataImage begin(MetadataImage image, BeginHandOversCommand command) {
@@ -67,7 +69,7 @@ final class EngineCommands {
             if (before != null
                     && before.getHandOver() == 0
                     && before.getUnconfirmedChange() == 0
-                    && !(before.hasEngine() && before.getEngine() == command.getTarget())) {
+                    && before.getEngine() != command.getTarget()) {
                 after = with(after, name, before.toBuilder().setHandOver(context.index()));
             }
         }
@@ -84,11 +86,17 @@ final class EngineCommands {
                 || before.getHandOver() != command.getHandOver()) {
             return image;
         }
-        PartitionAssignment.Builder after = before.toBuilder().clearHandOver();
-        if (command.getIsSealed()) {
-            after.setEngine(target).setEngineSince(context.index());
+        PartitionAssignment.Builder decided = before.toBuilder().clearHandOver();
+        if (!command.getIsSealed()) {
+            return with(image, name, decided);
         }
-        return with(image, name, after);
+        MetadataImage after = with(image, name, decided.setEngine(target).setEngineSince(context.index()));
+        if (after.topics().values().stream()
+                .flatMap(topic -> topic.getAssignmentsList().stream())
+                .allMatch(partition -> partition.getEngine() == target)) {
+            context.events().add("all partitions run on the engine " + Engines.name(target));
+        }
+        return after;
     }
 
     private MetadataImage with(MetadataImage image, PartitionName name, PartitionAssignment.Builder partition) {

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.proposal.ByteBudget;
 import io.holdfast.consensus.proposal.EntryEncoder;
@@ -10,6 +11,7 @@ import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;
+import io.holdfast.consensus.raft.MovableGroup;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.PartitionCheckpoint;
@@ -18,6 +20,7 @@ import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.LogSettings;
 import io.holdfast.storage.log.WriteBuffers;
 import io.holdfast.storage.state.StateTables;
+import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -38,7 +41,6 @@ public final class PartitionHost {
     private static final long CHECKPOINT_SECONDS = 10;
     private static final int BUFFERED_SEGMENTS_MAX = 2048;
 
-    private final GroupHost groups;
     private final Path folder;
     private final StateTables tables;
     private final PayloadReaders payloadReaders;
@@ -49,10 +51,13 @@ public final class PartitionHost {
     private final LongSupplier clockMs;
     private final PartitionComponents components;
     private final PartitionSettings settings;
-    private final LogSettings logSettings;
     private final ByteBudget nodeBudget;
     private final DamagedLogs damagedLogs;
-    private final EntryPacing pacing;
+    private final Tuning forOwnLogs;
+    private final Tuning forSharedLog;
+
+    /** What differs between the engines. */
+    private record Tuning(LogSettings log, EntryPacing pacing) {}
 
     /**
      * @param folder holds the logs of all partitions
@@ -62,7 +67,6 @@ public final class PartitionHost {
      * @param timer proposes entries whose time to wait for others is over; its tasks must be short
      */
     public PartitionHost(
-            GroupHost groups,
             Path folder,
             StateTables tables,
             PayloadReaders payloadReaders,
@@ -76,7 +80,6 @@ public final class PartitionHost {
             PartitionSettings settings)
             throws IOException {
         this.components = components;
-        this.groups = groups;
         this.folder = folder;
         this.tables = tables;
         this.payloadReaders = payloadReaders;
@@ -86,12 +89,13 @@ public final class PartitionHost {
         this.addressOf = addressOf;
         this.clockMs = clockMs;
         this.settings = settings;
-        this.logSettings = new LogSettings(
-                settings.segmentBytesMax(), new WriteBuffers(groups.hasSharedLog() ? BUFFERED_SEGMENTS_MAX : 0));
         this.nodeBudget = new ByteBudget(settings.nodeBytesInFlightMax());
-        this.pacing = groups.hasSharedLog()
-                ? EntryPacing.unlimited(Timer.of(timer))
-                : EntryPacing.ofThisMachine(Timer.of(timer));
+        this.forOwnLogs = new Tuning(
+                new LogSettings(settings.segmentBytesMax(), new WriteBuffers(0)),
+                EntryPacing.ofThisMachine(Timer.of(timer)));
+        this.forSharedLog = new Tuning(
+                new LogSettings(settings.segmentBytesMax(), new WriteBuffers(BUFFERED_SEGMENTS_MAX)),
+                EntryPacing.unlimited(Timer.of(timer)));
         DurableDirectory.create(folder);
         this.damagedLogs = new DamagedLogs(folder.resolveSibling("damaged"), clockMs);
     }
@@ -100,33 +104,44 @@ public final class PartitionHost {
         return nodeBudget;
     }
 
+    /** The pacing of the partitions on Ratis. */
+    public EntryPacing ratisPacing() {
+        return forOwnLogs.pacing;
+    }
+
     /** Creates a hibernated replica from its last checkpoint. */
-    public PartitionReplica hibernated(GroupId group, ClosedState closedState, PartitionReplica.Activator activator)
+    public PartitionReplica hibernated(
+            GroupHost groups, GroupId group, ClosedState closedState, PartitionReplica.Activator activator)
             throws IOException {
-        return closed(group, closedState, true, activator);
+        return closed(groups, group, closedState, true, activator);
     }
 
     /**
      * Creates a replica that was open when the process ended. Its checkpoint may lack entries that it has acknowledged, so it does not count
      * as hibernated.
      */
-    public PartitionReplica interrupted(GroupId group, ClosedState closedState, PartitionReplica.Activator activator)
+    public PartitionReplica interrupted(
+            GroupHost groups, GroupId group, ClosedState closedState, PartitionReplica.Activator activator)
             throws IOException {
-        return closed(group, closedState, false, activator);
+        return closed(groups, group, closedState, false, activator);
     }
 
     private PartitionReplica closed(
-            GroupId group, ClosedState closedState, boolean isHibernated, PartitionReplica.Activator activator)
+            GroupHost groups,
+            GroupId group,
+            ClosedState closedState,
+            boolean isHibernated,
+            PartitionReplica.Activator activator)
             throws IOException {
         return new PartitionReplica(
-                groups.closed(group, closedState),
+                new MovableGroup(groups, group, closedState),
                 hibernatedLog(group),
                 isHibernated,
                 addressOf,
                 clockMs,
                 activator,
                 new ReplicaWrites.Resources(
-                        pacing,
+                        tuning(groups.hasSharedLog()).pacing,
                         new EntryEncoder(clockMs, System::nanoTime, groups.hasSharedLog()),
                         settings.entryBytesMax(),
                         new ByteBudget(settings.partitionBytesInFlightMax()),
@@ -135,11 +150,15 @@ public final class PartitionHost {
                 reason -> listener.onDamage(group, reason));
     }
 
+    private Tuning tuning(boolean hasSharedLog) {
+        return hasSharedLog ? forSharedLog : forOwnLogs;
+    }
+
     private HibernatedLog hibernatedLog(GroupId group) throws IOException {
         return new HibernatedLog(
                 paths(group),
                 new LogIdentity(group.topicId(), group.partition()),
-                logSettings,
+                forOwnLogs.log, // it is only read
                 new CheckpointRows(tables, group));
     }
 
@@ -153,7 +172,7 @@ public final class PartitionHost {
             PartitionMachine machine = new PartitionMachine(
                     group,
                     paths,
-                    logSettings,
+                    tuning(replica.hasSharedLog()).log,
                     replica.ends(),
                     replica.newRecords(),
                     payloadReaders,
@@ -211,6 +230,28 @@ public final class PartitionHost {
         ClosedState facts = replica.group().close();
         replica.closed(hibernatedLog(group));
         return facts;
+    }
+
+    /**
+     * Gives a hibernated replica to another host, and deletes its Raft log and votes on the present one. The segments stay. After a failure
+     * or a crash, the replica must not be opened until a repeated call has succeeded. One thread at a time per replica.
+     */
+    public void move(PartitionReplica replica, GroupHost to) throws IOException {
+        MovableGroup handle = replica.movable();
+        CheckpointRows rows = new CheckpointRows(tables, handle.group());
+        PartitionCheckpoint checkpoint = rows.checkpoint();
+        ClosedState state = handle.closedState();
+        if (replica.isOpen()
+                || checkpoint == null
+                || !state.end().equals(new EntryId(checkpoint.getAppliedTerm(), checkpoint.getAppliedIndex()))) {
+            throw new IOException(
+                    handle.group() + " is open, or its checkpoint does not end with entry " + state.end());
+        }
+        handle.delete();
+        ByteString members = ByteString.copyFrom(to.adopt(handle.group(), state));
+        rows.store(checkpoint.toBuilder().setMembers(members).build(), new Update());
+        handle.continueOn(to);
+        replica.entries().changeEngine(tuning(to.hasSharedLog()).pacing, to.hasSharedLog());
     }
 
     /**

@@ -14,6 +14,7 @@ import io.holdfast.consensus.proposal.EntryBatcher;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
+import io.holdfast.consensus.raft.MovableGroup;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.subject.ReplicaSubjects;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * call that needs an open replica activates the partition through the {@link Activator}; appends wait until a leader is known.
  */
 public final class PartitionReplica implements Replica {
-    private final ReplicatedGroup group;
+    private final MovableGroup group;
     private final IntFunction<String> addressOf;
     private final LongSupplier clockMs;
     private final Activator activator;
@@ -70,7 +71,7 @@ public final class PartitionReplica implements Replica {
     }
 
     PartitionReplica(
-            ReplicatedGroup group,
+            MovableGroup group,
             HibernatedLog hibernatedLog,
             boolean isHibernated,
             IntFunction<String> addressOf,
@@ -97,6 +98,11 @@ public final class PartitionReplica implements Replica {
     @Override
     public ReplicatedGroup group() {
         return group;
+    }
+
+    /** Whether the shared engine runs this replica. */
+    public boolean hasSharedLog() {
+        return group.hasSharedLog();
     }
 
     @Override
@@ -135,6 +141,22 @@ public final class PartitionReplica implements Replica {
     }
 
     // ---- opening and closing; the host calls these, one thread at a time
+
+    MovableGroup movable() {
+        return group;
+    }
+
+    /** Lets no new entry into the log: appends wait, and commands are refused. Entries in flight continue. */
+    public void pauseWrites() {
+        writes.hold();
+        group.setPaused(true);
+    }
+
+    /** Ends {@link #pauseWrites}. If the replica is closed by now, appends wait until it is open and knows a leader. */
+    public void resumeWrites() {
+        group.setPaused(false);
+        writes.resume();
+    }
 
     LogEnds ends() {
         return ends;

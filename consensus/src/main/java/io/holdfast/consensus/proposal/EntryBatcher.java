@@ -41,7 +41,7 @@ public final class EntryBatcher implements EntryProposer {
     private static final int LARGE_ENTRY_BYTES = 256 << 10;
 
     private final RaftProposer raft;
-    private final EntryPacing pacing;
+    private volatile EntryPacing pacing;
     private final int entryBytesMax;
     private final AppendQueue appends;
     private final EntryEncoder encoder;
@@ -84,6 +84,12 @@ public final class EntryBatcher implements EntryProposer {
     @Override
     public void register(CommandSource source) {
         sources.add(source);
+    }
+
+    /** Called while the replica is closed. A permit of the earlier pacing that is not returned expires there. */
+    public void changeEngine(EntryPacing itsPacing, boolean hasSharedLog) {
+        pacing = itsPacing;
+        encoder.setKeepsAll(hasSharedLog);
     }
 
     // ---- appends

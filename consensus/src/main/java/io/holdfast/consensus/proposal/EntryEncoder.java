@@ -25,7 +25,7 @@ public final class EntryEncoder {
 
     private final LongSupplier clockMs;
     private final LongSupplier nanos;
-    private final boolean keepsAll;
+    private volatile boolean keepsAll;
     /** Time at which all bytes appended so far would have been written at exactly that rate. */
     private long doneNanos;
 
@@ -119,5 +119,9 @@ public final class EntryEncoder {
             }
         }
         return all.flip();
+    }
+
+    void setKeepsAll(boolean all) {
+        keepsAll = all;
     }
 }

@@ -56,8 +56,8 @@ public final class SinglePartition implements Closeable {
                 port,
                 folder.resolve("raft"),
                 RaftTrio.settings(Duration.ofSeconds(1), 4 << 20, 1_000_000));
-        partitions = host(folder, raft, tables, readers, timer, node -> "");
-        replica = partitions.hibernated(GroupId.ofPartition(7, 0), ClosedState.neverOpened(peers), STAYS_CLOSED);
+        partitions = host(folder, tables, readers, timer, node -> "");
+        replica = partitions.hibernated(raft, GroupId.ofPartition(7, 0), ClosedState.neverOpened(peers), STAYS_CLOSED);
         raft.start();
         open();
     }
@@ -65,14 +65,12 @@ public final class SinglePartition implements Closeable {
     /** A host for the replicas of a node, which has no others to copy from. */
     public static PartitionHost host(
             Path folder,
-            RatisHost raft,
             StateTables tables,
             PayloadReaders readers,
             ScheduledExecutorService timer,
             IntFunction<String> addressOf)
             throws IOException {
         return new PartitionHost(
-                raft,
                 folder.resolve("partitions"),
                 tables,
                 readers,

@@ -70,7 +70,6 @@ class LateEntryTest {
         raft = new RatisHost(peers.get(2), "127.0.0.1", port, folder.resolve("raft"), settings);
         partitions = SinglePartition.host(
                 folder,
-                raft,
                 tables,
                 readers,
                 timer,
@@ -78,7 +77,7 @@ class LateEntryTest {
                     whileClosing.getAndSet(() -> {}).run();
                     return "";
                 });
-        replica = partitions.hibernated(GROUP, ClosedState.neverOpened(peers), SinglePartition.STAYS_CLOSED);
+        replica = partitions.hibernated(raft, GROUP, ClosedState.neverOpened(peers), SinglePartition.STAYS_CLOSED);
         partitions.open(replica, peers);
         raft.start();
     }

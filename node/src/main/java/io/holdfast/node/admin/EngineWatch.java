@@ -2,11 +2,9 @@ package io.holdfast.node.admin;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.holdfast.consensus.metadata.Engines;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.PartitionEngine;
-import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.placement.EngineProgress;
@@ -87,12 +85,8 @@ final class EngineWatch implements AutoCloseable {
                 replicas.stream().filter(replica -> runsOn(replica, engine)).count();
     }
 
-    private boolean runsOn(PartitionReplica replica, PartitionEngine engine) {
-        GroupId group = replica.group().group();
-        TopicRow topic = state.image().topic(group.topicId());
-        return topic != null
-                && group.partition() < topic.getAssignmentsCount()
-                && Engines.of(topic.getAssignments(group.partition()), state.formedWith()) == engine;
+    private static boolean runsOn(PartitionReplica replica, PartitionEngine engine) {
+        return replica.hasSharedLog() == (engine == PartitionEngine.PARTITION_ENGINE_SHARED);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.holdfast.node.metadata;
 
 import com.google.common.base.Stopwatch;
 import io.grpc.StatusRuntimeException;
+import io.holdfast.consensus.metadata.Engines;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.Formation;
 import io.holdfast.internal.v1.HelloRequest;
@@ -53,7 +54,8 @@ public final class ClusterFormation {
     public record Outcome(Formation formation, List<NodeRow> peers, boolean founder) {}
 
     /**
-     * @param engine what replicates the partitions if this node forms the cluster; otherwise it must be what the cluster has
+     * @param engine what replicates the partitions if this node forms the cluster; otherwise it must be what the cluster has, unless
+     *     the cluster has ever changed its engine
      * @param formAfter how long to wait for calls of an existing cluster
      */
     public ClusterFormation(
@@ -252,18 +254,14 @@ public final class ClusterFormation {
     }
 
     private void checkEngine(Formation formation) {
-        if (formation.getPartitionEngine() != engine) {
-            throw new ConfigException("set partitions.engine to " + name(formation.getPartitionEngine())
-                    + ", as the cluster was formed with it: this node has " + name(engine));
+        // This node may have been down since before the change.
+        if (formation.getPartitionEngine() != engine
+                && !formation.getHasChangedEngine()
+                && askInitialNodes().stream()
+                        .noneMatch(answer -> answer.getFormation().getHasChangedEngine())) {
+            throw new ConfigException("set partitions.engine to " + Engines.name(formation.getPartitionEngine())
+                    + ", as the cluster was formed with it: this node has " + Engines.name(engine));
         }
-    }
-
-    private static String name(PartitionEngine engine) {
-        return switch (engine) {
-            case PARTITION_ENGINE_RATIS -> "ratis";
-            case PARTITION_ENGINE_SHARED -> "shared";
-            case UNRECOGNIZED -> "an engine of a newer version";
-        };
     }
 
     private boolean isFounder(Formation formation) {

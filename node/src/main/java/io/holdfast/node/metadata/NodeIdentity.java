@@ -83,6 +83,14 @@ public final class NodeIdentity {
         clusterId = formation.getClusterId();
     }
 
+    /** Records that the cluster has been told to change its engine. */
+    public void storeChangeOfEngine() throws IOException {
+        Formation formation = formation();
+        if (formation != null && !formation.getHasChangedEngine()) {
+            storeFormation(formation.toBuilder().setHasChangedEngine(true).build());
+        }
+    }
+
     /** When the node last finished comparing all its data with the checksums; 0 if never. */
     public long scrubbedMs() throws IOException {
         byte[] stored = tables.get(Table.NODE, SCRUBBED);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Transfers leaderships to the preferred leader, the first replica of each partition, so that the load is distributed. Few transfers at a
@@ -23,13 +24,13 @@ final class LeaderSpread {
 
     private final int self;
     private final Map<GroupId, Long> leadingSince = new HashMap<>();
-    private final int transfersMax;
+    private final BooleanSupplier hasSharedLog;
     private final AtomicInteger transferring = new AtomicInteger();
 
     /** @param hasSharedLog whether elections share flushes and messages */
-    LeaderSpread(int self, boolean hasSharedLog) {
+    LeaderSpread(int self, BooleanSupplier hasSharedLog) {
         this.self = self;
-        this.transfersMax = hasSharedLog ? TRANSFERS_WITH_SHARED_LOG : 1;
+        this.hasSharedLog = hasSharedLog;
     }
 
     /** Takes the next step if there is one. One thread. */
@@ -37,6 +38,7 @@ final class LeaderSpread {
         if (transferring.get() > 0) {
             return;
         }
+        int transfersMax = hasSharedLog.getAsBoolean() ? TRANSFERS_WITH_SHARED_LOG : 1;
         int begun = 0;
         long now = System.nanoTime();
         leadingSince.keySet().retainAll(replicas.keySet());

@@ -91,7 +91,7 @@ public final class ReplicaReconciler implements Closeable {
         this.openers = openers;
         this.thread = thread;
         this.checkpoints = new CheckpointSchedule(config.checkpointInterval().toMillis());
-        this.leaders = new LeaderSpread(state.nodeId(), replicas.shareLog());
+        this.leaders = new LeaderSpread(state.nodeId(), replicas::shareLog);
         this.splits = new PartitionSplits(state, metadata);
         this.deletions = new ReplicaDeletions(replicas, deleters);
     }
@@ -142,8 +142,13 @@ public final class ReplicaReconciler implements Closeable {
                 if (topic.getAssignments(p).getReplicaNodesList().contains(state.nodeId())) {
                     GroupId group = MetadataImage.group(topic, p);
                     wanted.add(group);
-                    if (state.replica(group) == null) {
-                        complete &= add(image, topic, p);
+                    PartitionReplica replica = state.replica(group);
+                    if (replica == null) {
+                        // The files of a replica that was left behind may still be being deleted.
+                        complete &= !busy.isBusy(group) && add(image, topic, p);
+                    } else if (replicas.isLeftBehind(replica)) {
+                        complete = false; // until it is deleted, and a new one is added
+                        replaceLeftBehind(replica);
                     }
                 }
             }
@@ -178,6 +183,19 @@ public final class ReplicaReconciler implements Closeable {
             replicas.retire(replica, () -> !currentImage().needs(replica.group().group(), state.nodeId()));
             trigger();
         });
+    }
+
+    /** After a start, the image can be older than the replica's change of the engine. */
+    private void replaceLeftBehind(PartitionReplica replica) {
+        if (!state.isLoading()) {
+            forget(replica.group().group());
+            apart(
+                    replica,
+                    () -> replicas.retire(replica, () -> {
+                        currentImage();
+                        return replicas.isLeftBehind(replica);
+                    }));
+        }
     }
 
     /** Runs work that may block on another thread; only one task per replica at a time. */

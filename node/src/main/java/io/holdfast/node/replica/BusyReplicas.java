@@ -25,6 +25,10 @@ public final class BusyReplicas {
         return since.putIfAbsent(group, nowNanos) == null;
     }
 
+    public boolean isBusy(GroupId group) {
+        return since.containsKey(group);
+    }
+
     public void end(GroupId group) {
         since.remove(group);
     }

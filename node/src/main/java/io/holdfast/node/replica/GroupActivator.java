@@ -49,8 +49,11 @@ final class GroupActivator {
     private final ScheduledExecutorService timer;
     private final Map<GroupId, CompletableFuture<Void>> activating = new ConcurrentHashMap<>();
     private final Queue<Activation> waiting = new ConcurrentLinkedQueue<>();
-    private final Map<Integer, ActivationCalls> calls = new ConcurrentHashMap<>();
-    private final ActivationPace pace;
+    private final Map<Callee, ActivationCalls> calls = new ConcurrentHashMap<>();
+    private final ActivationPace ownLogsPace = ActivationPace.ofOwnLogs();
+    private final ActivationPace sharedLogPace = ActivationPace.ofSharedLog();
+
+    private record Callee(int node, int callsMax) {}
 
     /** @param openers several threads that open and close replicas */
     GroupActivator(
@@ -64,7 +67,6 @@ final class GroupActivator {
         this.channels = channels;
         this.openers = openers;
         this.timer = timer;
-        this.pace = replicas.shareLog() ? ActivationPace.ofSharedLog() : ActivationPace.ofOwnLogs();
     }
 
     /** Completes when a leader is known. Fails with a {@link Refusal} if the replica cannot be opened or no leader is found. */
@@ -82,12 +84,13 @@ final class GroupActivator {
     }
 
     private void startWaiting() {
+        ActivationPace pace = replicas.shareLog() ? sharedLogPace : ownLogsPace;
         while (!waiting.isEmpty() && pace.begins()) {
             Activation next = waiting.poll();
             if (next == null || next.done.isDone()) { // or another node has activated the group
                 pace.ended(0, 0, false);
             } else {
-                next.start();
+                next.start(pace);
             }
         }
     }
@@ -119,7 +122,8 @@ final class GroupActivator {
     CompletableFuture<List<ActivatedGroup>> ask(int node, List<GroupId> groups) {
         // With a shared log, a call costs more than to open a replica.
         int callsMax = replicas.shareLog() ? 1 : Integer.MAX_VALUE;
-        return calls.computeIfAbsent(node, added -> new ActivationCalls(asked -> call(node, asked), callsMax))
+        return calls.computeIfAbsent(
+                        new Callee(node, callsMax), added -> new ActivationCalls(asked -> call(node, asked), callsMax))
                 .ask(groups);
     }
 
@@ -194,7 +198,7 @@ final class GroupActivator {
             this.done = done;
         }
 
-        void start() {
+        void start(ActivationPace pace) {
             long began = System.nanoTime();
             down = otherNodes(handle.members()).stream().filter(state::isDown).count();
             var late = timer.schedule(() -> done.completeExceptionally(noLeader()), WAKE_MS, TimeUnit.MILLISECONDS);

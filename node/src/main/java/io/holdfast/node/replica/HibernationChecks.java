@@ -83,7 +83,10 @@ public final class HibernationChecks {
             long hopeless = hopelessAt.computeIfAbsent(
                     group,
                     g -> now + GIVE_UP_NANOS + ThreadLocalRandom.current().nextLong(GIVE_UP_NANOS));
-            if (now > hopeless && replicas.openLoad() >= CROWDED && hibernator.giveUp(replica)) {
+            if (now > hopeless
+                    && !replica.hasSharedLog()
+                    && replicas.openLoad() >= CROWDED
+                    && hibernator.giveUp(replica)) {
                 hopelessAt.remove(group);
             }
             if (now - leaderlessSince.computeIfAbsent(group, g -> now) > LEADERLESS_NANOS) {
@@ -105,6 +108,7 @@ public final class HibernationChecks {
             activateOthersLater(group, missing, now);
         } else if (wanted.isReached(handle.members())
                 && hibernateAfterNanos > 0
+                && !replica.hasSharedLog()
                 && replica.idleNanos() > hibernateAfter()
                 && !(replicas.openLoad() < CROWDED
                         && replica.writes().isNextExpected(REGULAR_GAPS * hibernateAfterNanos))

@@ -1,6 +1,7 @@
 package io.holdfast.node.replica;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.Engines;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionHost;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -13,6 +14,8 @@ import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.HibernationRow;
 import io.holdfast.internal.v1.LastEntry;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -38,27 +41,30 @@ public final class LocalReplicas {
     private static final long RETRY_OPEN_NANOS = 5_000_000_000L;
     private static final double PEERS_SHARE = 1.5;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    private static final Duration SEALED_RETRY_AFTER = Duration.ofMillis(50);
 
-    private final GroupHost groups;
+    private final GroupHosts hosts;
     private final PartitionHost partitions;
     private final NodeIdentity identity;
     private final ClusterState state;
     private final PartitionReplica.Activator activator;
     private final int openMax;
     private final Map<GroupId, Long> failedOpens = new ConcurrentHashMap<>();
+    /** The hand-over for which a replica is sealed; see {@link ReplicaSeals}. Changed under the replica's monitor. */
+    private final Map<GroupId, Long> seals = new ConcurrentHashMap<>();
 
     /**
      * @param activator activates hibernated replicas; may be called as soon as a replica is added
-     * @param openMax most open replicas; each uses memory, threads and processor time
+     * @param openMax most open replicas on Ratis; each uses memory, threads and processor time
      */
     public LocalReplicas(
-            GroupHost groups,
+            GroupHosts hosts,
             PartitionHost partitions,
             NodeIdentity identity,
             ClusterState state,
             int openMax,
             PartitionReplica.Activator activator) {
-        this.groups = groups;
+        this.hosts = hosts;
         this.partitions = partitions;
         this.identity = identity;
         this.state = state;
@@ -66,14 +72,49 @@ public final class LocalReplicas {
         this.activator = activator;
     }
 
-    /** Whether the replicas have one Raft log. Their elections then share flushes and messages. */
+    /** Whether all replicas have one Raft log. Their elections then share flushes and messages. */
     public boolean shareLog() {
-        return groups.hasSharedLog();
+        return hosts.isAllShared();
+    }
+
+    Map<GroupId, Long> seals() {
+        return seals;
+    }
+
+    static PartitionEngine engineOf(PartitionReplica replica) {
+        return replica.hasSharedLog()
+                ? PartitionEngine.PARTITION_ENGINE_SHARED
+                : PartitionEngine.PARTITION_ENGINE_RATIS;
+    }
+
+    /**
+     * Whether the partition has changed its engine without this replica. The replica was then no member of its group, and must be deleted
+     * before the node can get a new one.
+     */
+    public boolean isLeftBehind(PartitionReplica replica) {
+        GroupId group = replica.group().group();
+        if (seals.containsKey(group)) {
+            return false;
+        }
+        PartitionEngine here = engineOf(replica);
+        PartitionAssignment partition = state.image().partition(group); // last, because the replica may just have moved
+        return partition != null && Engines.of(partition, state.formedWith()) != here;
     }
 
     /** The share of the limit for open replicas that is in use. At 1, this node activates no more partitions itself. */
     double openLoad() {
-        return (double) state.openReplicas().size() / openMax;
+        return (double) openOnRatis() / openMax;
+    }
+
+    private long openOnRatis() {
+        if (hosts.isAllRatis()) {
+            return state.openReplicas().size();
+        }
+        return hosts.isAllShared()
+                ? 0
+                : state.openReplicas().stream()
+                        .filter(replica -> !replica.hasSharedLog())
+                        .count();
     }
 
     /**
@@ -93,9 +134,13 @@ public final class LocalReplicas {
             ClosedState closedState = row.hasHibernation()
                     ? closedState(row.getHibernation())
                     : ClosedState.neverOpened(peers(row.getPeersList()));
+            GroupHost host = hosts.use(group, hosts.engineOf(row));
+            if (row.getSealedFor() != 0) {
+                seals.put(group, row.getSealedFor());
+            }
             PartitionReplica replica = row.hasHibernation()
-                    ? partitions.hibernated(group, closedState, activator)
-                    : partitions.interrupted(group, closedState, activator);
+                    ? partitions.hibernated(host, group, closedState, activator)
+                    : partitions.interrupted(host, group, closedState, activator);
             state.addReplica(group, replica);
             if (!row.hasHibernation()) {
                 interrupted.put(replica, shareLog() ? 0 : partitions.lastWrittenMs(group));
@@ -113,22 +158,34 @@ public final class LocalReplicas {
     public void add(MetadataImage image, TopicRow topic, int partition) throws IOException {
         GroupId group = MetadataImage.group(topic, partition);
         ClosedState neverOpened = ClosedState.neverOpened(image.openingPeers(topic, partition, self()));
-        state.addReplica(group, partitions.hibernated(group, neverOpened, activator));
+        ReplicaRow unopened = identity.replica(group);
+        GroupHost host = hosts.use(
+                group,
+                unopened == null
+                        ? Engines.of(topic.getAssignments(partition), state.formedWith())
+                        : hosts.engineOf(unopened));
+        state.addReplica(group, partitions.hibernated(host, group, neverOpened, activator));
     }
 
     /**
      * Opens a replica if it is closed.
      *
-     * @throws Refusal if too many are open. The limit for requests of peers is higher than that for this node's own, so that groups in use
+     * @throws Refusal if it is sealed, or too many are open. The limit for requests of peers is higher than that for this node's own, so that groups in use
      *     keep all their members
      */
     void open(PartitionReplica replica, boolean forPeer) throws IOException {
-        if (!replica.isOpen() && openLoad() >= (forPeer ? PEERS_SHARE : 1)) {
+        if (seals.containsKey(replica.group().group())) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: the partition moves to another engine",
+                    SEALED_RETRY_AFTER);
+        }
+        if (!replica.isOpen() && !replica.hasSharedLog() && openLoad() >= (forPeer ? PEERS_SHARE : 1)) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED,
                     "use fewer partitions at the same time, or add nodes: node " + state.nodeId()
                             + " has reached its limit with "
-                            + state.openReplicas().size()
+                            + openOnRatis()
                             + " open partitions",
                     RETRY_AFTER);
         }
@@ -138,7 +195,7 @@ public final class LocalReplicas {
     private void open(PartitionReplica replica) throws IOException {
         GroupId group = replica.group().group();
         synchronized (replica) {
-            if (replica.isOpen() || state.replica(group) != replica) {
+            if (replica.isOpen() || state.replica(group) != replica || seals.containsKey(group)) {
                 return;
             }
             Long failed = failedOpens.get(group);
@@ -146,7 +203,7 @@ public final class LocalReplicas {
                 throw new IOException(state.damaged().here().getOrDefault(group, "the last attempt failed"));
             }
             try {
-                ReplicaRow row = rowToOpenWith(group);
+                ReplicaRow row = rowToOpenWith(group, engineOf(replica));
                 partitions.open(replica, peers(row.getPeersList()));
                 state.opened(replica);
                 if (!row.getOpened()) {
@@ -169,12 +226,12 @@ public final class LocalReplicas {
      * The peers with which to open the replica. They are stored, so that a restart uses the same ones. The row no longer marks the replica
      * as hibernated.
      */
-    private ReplicaRow rowToOpenWith(GroupId group) throws IOException {
+    private ReplicaRow rowToOpenWith(GroupId group, PartitionEngine engine) throws IOException {
         ReplicaRow row = identity.replica(group);
         if (row == null) {
-            row = NodeIdentity.unopenedReplica(openingPeers(group));
+            row = hosts.withEngine(NodeIdentity.unopenedReplica(openingPeers(group)), engine);
             identity.storeReplica(group, row);
-        } else if (row.getOpened() && !groups.exists(group)) {
+        } else if (row.getOpened() && !hosts.use(group, engine).exists(group)) {
             throw new IOException("its Raft log and votes are missing");
         } else if (row.hasHibernation()) {
             row = row.toBuilder().clearHibernation().build();
@@ -194,6 +251,11 @@ public final class LocalReplicas {
 
     /** Hibernates a replica that has applied all entries. */
     void hibernate(PartitionReplica replica) throws IOException {
+        hibernate(replica, 0);
+    }
+
+    /** @param sealedFor the hand-over for which the replica is also sealed; 0 if there is none */
+    void hibernate(PartitionReplica replica, long sealedFor) throws IOException {
         GroupId group = replica.group().group();
         synchronized (replica) {
             ClosedState closedState;
@@ -213,7 +275,11 @@ public final class LocalReplicas {
                         group,
                         row.toBuilder()
                                 .setHibernation(hibernationRow(closedState))
+                                .setSealedFor(sealedFor)
                                 .build());
+                if (sealedFor != 0) {
+                    seals.put(group, sealedFor);
+                }
             }
         }
     }
@@ -291,8 +357,11 @@ public final class LocalReplicas {
                         && state.image().topic(group.topicId()) != null;
                 state.removeReplica(group);
                 failedOpens.remove(group);
+                seals.remove(group);
                 partitions.delete(replica, damaged);
+                hosts.deleteOutside(group, engineOf(replica));
                 identity.deleteReplica(group);
+                hosts.deleted(group);
                 LOG.info("deleted the replica of {}{}", group, damaged ? ", and kept its damaged files" : "");
             } catch (IOException e) {
                 LOG.warn("could not completely delete {}: {}", group, e.getMessage());

@@ -20,16 +20,18 @@ import io.holdfast.v1.StartScrubRequest;
 import io.holdfast.v1.StartScrubResponse;
 import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /** Starts the scrubber and adds its service to the server. */
 public final class ScrubServices implements AutoCloseable {
     private final NodeContext node;
     private final Scrubber scrubber;
 
-    /** @param journal null without the shared engine */
-    public ScrubServices(NodeContext node, NodeIdentity identity, StateTables tables, @Nullable JournalHealth journal)
+    /** @param journal empty while the shared engine does not run */
+    public ScrubServices(
+            NodeContext node, NodeIdentity identity, StateTables tables, Supplier<Optional<JournalHealth>> journal)
             throws IOException {
         this.node = node;
         scrubber = new Scrubber(
@@ -44,8 +46,8 @@ public final class ScrubServices implements AutoCloseable {
                 () -> scrubber.status().finishedMs());
         registry.register("holdfast.scrub.checked.bytes", (Gauge<Long>)
                 () -> scrubber.status().bytesChecked());
-        registry.register(
-                "holdfast.journal.damaged.files", (Gauge<Long>) () -> journal == null ? 0 : journal.damagedFiles());
+        registry.register("holdfast.journal.damaged.files", (Gauge<Long>)
+                () -> journal.get().map(JournalHealth::damagedFiles).orElse(0L));
         node.api()
                 .add(ApiService.of(ScrubServiceGrpc.getServiceDescriptor())
                         .unary(ScrubServiceGrpc.getGetScrubStatusMethod(), this::getStatus)

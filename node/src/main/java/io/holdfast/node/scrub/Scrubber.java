@@ -14,8 +14,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,7 @@ public final class Scrubber implements Closeable {
     private final ClusterState state;
     private final NodeIdentity identity;
     private final StateTables tables;
-    private final @Nullable JournalHealth journal;
+    private final Supplier<Optional<JournalHealth>> journal;
     private final Duration interval;
     private final long bytesPerSecond;
     private final Object lock = new Object();
@@ -60,7 +61,7 @@ public final class Scrubber implements Closeable {
             List<JournalScrub.Damage> journal) {}
 
     /**
-     * @param journal null without the shared engine
+     * @param journal empty while the shared engine does not run
      * @param interval time between the end of a round and the next one; zero to run only on request
      * @param bytesPerSecond speed of a regular round
      */
@@ -68,7 +69,7 @@ public final class Scrubber implements Closeable {
             ClusterState state,
             NodeIdentity identity,
             StateTables tables,
-            @Nullable JournalHealth journal,
+            Supplier<Optional<JournalHealth>> journal,
             Duration interval,
             long bytesPerSecond)
             throws IOException {
@@ -162,11 +163,12 @@ public final class Scrubber implements Closeable {
         synchronized (lock) {
             status = new Status(true, 0, otherBytes, status.finishedMs, Map.of(), List.of());
         }
-        if (journal == null) {
+        Optional<JournalHealth> running = journal.get();
+        if (running.isEmpty()) {
             return 0;
         }
         try {
-            JournalScrub scrub = new JournalScrub(journal);
+            JournalScrub scrub = new JournalScrub(running.get());
             long total = otherBytes + scrub.bytes();
             List<JournalScrub.Damage> found = scrub.run(PIECE_BYTES, bytes -> {
                 progress(status().bytesChecked + bytes, total, Map.of());

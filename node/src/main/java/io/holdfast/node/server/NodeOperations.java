@@ -34,6 +34,8 @@ import io.holdfast.internal.v1.NodeServiceGrpc;
 import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.internal.v1.RegisterRequest;
 import io.holdfast.internal.v1.RegisterResponse;
+import io.holdfast.internal.v1.SealReplicaRequest;
+import io.holdfast.internal.v1.SealReplicaResponse;
 import io.holdfast.internal.v1.StandForElectionRequest;
 import io.holdfast.internal.v1.StandForElectionResponse;
 import io.holdfast.internal.v1.SubmitMetadataRequest;
@@ -41,6 +43,7 @@ import io.holdfast.internal.v1.SubmitMetadataResponse;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.node.placement.HandOvers;
 import io.holdfast.node.replica.Hibernation;
 import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.request.ApiService;
@@ -76,6 +79,7 @@ public final class NodeOperations {
     private volatile @Nullable MetadataReplica metadata;
     private volatile @Nullable ClusterState state;
     private volatile @Nullable Hibernation hibernation;
+    private volatile @Nullable HandOvers handOvers;
 
     /**
      * @param senders send checkpoints, and wait for disks and other nodes
@@ -97,7 +101,8 @@ public final class NodeOperations {
     }
 
     /** Answers questions about this node's partitions from now on. */
-    public void serve(Hibernation groups) {
+    public void serve(Hibernation groups, HandOvers moves) {
+        handOvers = moves;
         hibernation = groups;
     }
 
@@ -131,6 +136,9 @@ public final class NodeOperations {
         }
         if (cluster != null && replica != null) {
             response.setFormation(cluster).setMetadataLeaderNode(replica.leaderNode());
+            if (replica.image().engines().hasChanged()) {
+                response.getFormationBuilder().setHasChangedEngine(true);
+            }
             replica.voters().forEach(peer -> response.addMetadataPeers(MetadataImage.row(peer)));
         }
         return CompletableFuture.completedFuture(response.build());
@@ -148,6 +156,7 @@ public final class NodeOperations {
                 .unary(NodeServiceGrpc.getStandForElectionMethod(), this::standForElection)
                 .unary(NodeServiceGrpc.getHibernateGroupMethod(), this::hibernateGroup)
                 .unary(NodeServiceGrpc.getConfirmHibernationMethod(), this::confirmHibernation)
+                .unary(NodeServiceGrpc.getSealReplicaMethod(), this::sealReplica)
                 .streaming(NodeServiceGrpc.getFetchCheckpointMethod(), StreamOperation.answering(this::fetchCheckpoint))
                 .build();
     }
@@ -269,6 +278,21 @@ public final class NodeOperations {
             response.addConfirmed(replica != null && replica.hibernatesAt(LocalReplicas.logEnd(last)));
         }
         return CompletableFuture.completedFuture(response.build());
+    }
+
+    private CompletableFuture<SealReplicaResponse> sealReplica(RequestContext context, SealReplicaRequest request) {
+        HandOvers moves = handOvers;
+        if (moves == null) {
+            throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: the node is starting");
+        }
+        return moves.onSeal(
+                        group(request.getGroupId()),
+                        request.getHandOver(),
+                        LocalReplicas.logEnd(request.getLastEntry()))
+                .thenApply(isSealed -> SealReplicaResponse.newBuilder()
+                        .setIsSealed(isSealed)
+                        .setIncarnation(self.getIncarnation())
+                        .build());
     }
 
     private Hibernation partitionsReady() {

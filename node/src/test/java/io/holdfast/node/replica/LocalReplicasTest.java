@@ -11,6 +11,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.partition.PayloadReaders;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
+import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.ratis.host.RaftSettings;
@@ -18,6 +19,7 @@ import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.internal.v1.HibernationRow;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +51,16 @@ class LocalReplicasTest {
     private NodeIdentity identity;
     private LocalReplicas replicas;
 
+    private static final class NoSharedEngine implements GroupHosts.OnDemand {
+        @Override
+        public GroupHost start() throws IOException {
+            throw new IOException("all replicas are on Ratis");
+        }
+
+        @Override
+        public void remove() {}
+    }
+
     @BeforeEach
     void restart() throws IOException {
         tables = StateTables.open(folder.resolve("state"), folder.resolve("native"));
@@ -59,7 +72,6 @@ class LocalReplicasTest {
                 folder.resolve("raft"),
                 new RaftSettings(Duration.ofMinutes(1), Duration.ofMinutes(2), 1 << 20, 1, 1 << 20, 1));
         PartitionHost partitions = new PartitionHost(
-                raft,
                 folder.resolve("partitions"),
                 tables,
                 readers,
@@ -76,17 +88,23 @@ class LocalReplicasTest {
                         new ConsumerGroupResources(null, timer, 100),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
-        replicas = new LocalReplicas(raft, partitions, identity, state, 10, new PartitionReplica.Activator() {
-            @Override
-            public CompletableFuture<Void> activate(PartitionReplica replica) {
-                return CompletableFuture.failedFuture(new IOException("it stays closed"));
-            }
+        replicas = new LocalReplicas(
+                new GroupHosts(raft, new NoSharedEngine(), PartitionEngine.PARTITION_ENGINE_RATIS, false, Map.of()),
+                partitions,
+                identity,
+                state,
+                10,
+                new PartitionReplica.Activator() {
+                    @Override
+                    public CompletableFuture<Void> activate(PartitionReplica replica) {
+                        return CompletableFuture.failedFuture(new IOException("it stays closed"));
+                    }
 
-            @Override
-            public CompletableFuture<Boolean> confirmHibernation(PartitionReplica replica) {
-                return CompletableFuture.completedFuture(false);
-            }
-        });
+                    @Override
+                    public CompletableFuture<Boolean> confirmHibernation(PartitionReplica replica) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                });
     }
 
     @AfterEach

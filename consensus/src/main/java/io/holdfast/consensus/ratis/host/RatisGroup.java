@@ -15,7 +15,6 @@ import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.consensus.ratis.transport.TransportType;
-import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -81,7 +80,7 @@ final class RatisGroup implements ReplicatedGroup {
         if (isOpen()) {
             host.close(group);
         }
-        DurableDirectory.deleteTree(host.folder(group));
+        host.delete(group);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
+import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.consensus.ratis.transport.RaftTransport;
 import io.holdfast.consensus.ratis.transport.TransportSettings;
 import io.holdfast.consensus.ratis.transport.TransportTls;
@@ -17,6 +18,7 @@ import io.holdfast.storage.log.DurableDirectory;
 import io.netty.channel.Channel;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,6 +155,14 @@ public final class RatisHost implements GroupHost, Closeable {
         return false;
     }
 
+    /** Until its log has an entry with members, Ratis uses those with which the replica is opened. */
+    @Override
+    public ByteBuffer adopt(GroupId group, ClosedState state) throws IOException {
+        delete(group);
+        RaftFolder.create(folder(group), state.term(), RatisIds.of(self));
+        return ByteBuffer.allocate(0);
+    }
+
     @Override
     public ReplicatedGroup closed(GroupId group, ClosedState closedState) {
         RaftServer server = serverOf(RatisIds.of(group));
@@ -196,6 +206,14 @@ public final class RatisHost implements GroupHost, Closeable {
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(
                 clientId, RatisIds.of(self), callIds.incrementAndGet(), RatisIds.of(group), false, false)));
         machines.remove(group);
+    }
+
+    /** Deletes the Raft log and votes of a closed replica. */
+    void delete(GroupId group) throws IOException {
+        if (exists(group)) {
+            DurableDirectory.deleteTree(folder(group));
+            DurableDirectory.force(storage);
+        }
     }
 
     private static void await(CompletableFuture<RaftClientReply> future) throws IOException {

@@ -1,0 +1,62 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.Engine;
+import java.io.File;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Moves the partitions of a running cluster to the shared engine and back. */
+class EngineMoveIT extends SharedCluster {
+    private static final String TOPIC = "busy";
+    private static final int PARTITIONS = 10;
+    private static final List<Integer> NODES = List.of(1, 2, 3);
+
+    @BeforeAll
+    static void start() throws Exception {
+        share(Stream.concat(Stream.of("partitions.engine: ratis"), TestCluster.SMALL_LOGS.stream())
+                .toList());
+    }
+
+    @Test
+    void shouldLoseAndDoubleNothingInBothDirections() throws Exception {
+        client.topics().create(TOPIC, PARTITIONS, 3);
+        client.topics().create("never-written", 1, 1);
+        try (KeyedLoad load = new KeyedLoad(client, TOPIC, 4 * PARTITIONS, 200, 200)) {
+            load.awaitProgress(200, PATIENCE);
+
+            client.cluster().forceEngine(Engine.SHARED);
+            awaitFilesOf(Engine.SHARED);
+            load.awaitProgress(200, PATIENCE);
+            client.cluster().forceEngine(Engine.RATIS);
+            awaitFilesOf(Engine.RATIS);
+            load.awaitProgress(200, PATIENCE);
+            load.finish();
+
+            assertThat(load.failures()).isEmpty();
+            assertThat(LogChecker.check(cluster, client, load, TOPIC, PARTITIONS))
+                    .isEmpty();
+        }
+    }
+
+    /** Waits until the nodes have no files of the other engine. */
+    private static void awaitFilesOf(Engine engine) {
+        for (int node : NODES) {
+            await(
+                    "node " + node + " has only files of " + engine,
+                    PATIENCE,
+                    // Ratis keeps the metadata group, and an empty folder.
+                    () -> engine == Engine.SHARED ? files(node, "raft") == 2 : files(node, "journal") == 0);
+        }
+    }
+
+    private static int files(int node, String folder) {
+        File[] files = cluster.dataDirectory(node).resolve(folder).toFile().listFiles();
+        return files == null ? 0 : files.length;
+    }
+}

@@ -1,0 +1,147 @@
+package io.holdfast.node;
+
+import io.holdfast.consensus.engine.JournalHealth;
+import io.holdfast.consensus.engine.SharedHost;
+import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.raft.GroupHost;
+import io.holdfast.consensus.ratis.host.RatisHost;
+import io.holdfast.consensus.ratis.transport.TransportTls;
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.replica.GroupHosts;
+import io.holdfast.storage.journal.JournalSettings;
+import io.holdfast.storage.log.DurableDirectory;
+import io.netty.channel.Channel;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts and stops the engine that runs partitions in one loop, and owns the folder of its journal. It uses the port of Ratis. Any thread. */
+final class SharedEngine implements GroupHosts.OnDemand, Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedEngine.class);
+
+    private final NodeFoundation base;
+    private final ClusterState state;
+    private final @Nullable TransportTls tls;
+    private final Consumer<String> onFatal;
+    private final Path folder;
+    /** Connections of other nodes. They are closed with the host, so that these nodes connect to the next one. */
+    private final Set<Channel> accepted = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable SharedHost running;
+    private boolean isClosed;
+
+    SharedEngine(
+            NodeFoundation base,
+            ClusterState state,
+            RatisHost raft,
+            @Nullable TransportTls tls,
+            Consumer<String> onFatal) {
+        this.base = base;
+        this.state = state;
+        this.tls = tls;
+        this.onFatal = onFatal;
+        this.folder = base.data.resolve(DataParts.JOURNAL);
+        state.watch(this::passAddresses);
+        raft.serve(SharedHost.preamble(), this::accept);
+    }
+
+    @Override
+    public synchronized GroupHost start() throws IOException {
+        if (isClosed) {
+            throw new IOException("the node stops");
+        }
+        NodeConfig config = base.config;
+        SharedHost host = new SharedHost(
+                MetadataImage.peer(base.identity.self()),
+                state.clusterId(),
+                folder,
+                JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
+                Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
+                (channel, address, port) -> {
+                    if (tls != null) {
+                        tls.onOpened(channel, InetSocketAddress.createUnresolved(address, port));
+                    }
+                },
+                failure -> onFatal.accept("the journal of the partitions failed: " + failure.getMessage()
+                        + ". It is unknown which data reached the disk, so this process stops. The other"
+                        + " replicas have everything that was acknowledged"));
+        running = host;
+        passAddresses();
+        return host;
+    }
+
+    /** Empty while the engine does not run. */
+    Optional<JournalHealth> journal() {
+        return Optional.ofNullable(running).map(SharedHost::journalHealth);
+    }
+
+    private void passAddresses() {
+        SharedHost host = running;
+        if (host != null) {
+            host.know(state.image().nodes().values().stream()
+                    .map(MetadataImage::peer)
+                    .toList());
+        }
+    }
+
+    private void accept(Channel channel) {
+        accepted.add(channel); // first, so that a host that stops meanwhile closes it
+        channel.closeFuture().addListener(closed -> accepted.remove(channel));
+        SharedHost host = running;
+        if (host == null) {
+            channel.close();
+        } else {
+            host.accept(channel);
+        }
+    }
+
+    @Override
+    public synchronized void remove() throws IOException {
+        stop();
+        if (isClosed || !Files.isDirectory(folder)) {
+            return;
+        }
+        List<Path> files;
+        try (Stream<Path> all = Files.list(folder)) { // the folder itself may be a mount point
+            files = all.filter(Files::isRegularFile).toList();
+        }
+        for (Path file : files) {
+            Files.delete(file);
+        }
+        if (!files.isEmpty()) {
+            DurableDirectory.force(folder);
+            LOG.info("deleted the journal, because no partition of this node runs on the shared engine");
+        }
+    }
+
+    private void stop() throws IOException {
+        SharedHost host = running;
+        running = null;
+        if (host != null) {
+            try {
+                host.close();
+            } finally {
+                accepted.forEach(Channel::close);
+            }
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        isClosed = true;
+        stop();
+    }
+}
