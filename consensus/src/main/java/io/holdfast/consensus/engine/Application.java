@@ -14,31 +14,49 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the committed entries of a replica, in order, on other threads than the loop. At most one portion is under way, so a slow state
- * machine holds little memory. Loop thread.
+ * Applies the committed entries of a replica in order: {@link SmallPortions small portions} on the loop, others on workers. At most one
+ * portion is under way, so a slow state machine holds little memory. Loop thread.
  */
 final class Application {
     private static final int BYTES_MAX = 4 << 20;
     private static final int ENTRIES_MAX = 1000;
+    private static final int SMALL_BYTES_MAX = 128 << 10;
+    private static final int SMALL_ENTRIES_MAX = 16;
 
     private final GroupMachine machine;
     private final GroupLog log;
     private final Proposals proposals;
     private final ApplyQueue queue;
+    private final SmallPortions small;
     /** Called on the loop after each portion. */
     private final Runnable onApplied;
-    /** The last entry that was given to a worker. */
+    /** The last entry of the portions so far. */
     private long begun;
 
     private CompletableFuture<Void> portion = CompletableFuture.completedFuture(null);
 
-    private record Step(LogEntry entry, @Nullable CompletableFuture<ByteBuffer> result) {}
+    private record Step(LogEntry entry, @Nullable CompletableFuture<ByteBuffer> result) {
+        EntryId id() {
+            return new EntryId(entry.term(), entry.index());
+        }
 
-    Application(GroupMachine machine, GroupLog log, Proposals proposals, ApplyQueue queue, Runnable onApplied) {
+        boolean isCommand() {
+            return !entry.isMembers() && entry.data().hasRemaining();
+        }
+    }
+
+    Application(
+            GroupMachine machine,
+            GroupLog log,
+            Proposals proposals,
+            ApplyQueue queue,
+            SmallPortions small,
+            Runnable onApplied) {
         this.machine = machine;
         this.log = log;
         this.proposals = proposals;
         this.queue = queue;
+        this.small = small;
         this.onApplied = onApplied;
         this.begun = machine.lastApplied().index();
     }
@@ -57,9 +75,66 @@ final class Application {
             steps.add(new Step(entry, proposals.take(new EntryId(entry.term(), begun))));
         }
         log.forgetData(begun);
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        queue.add(() -> apply(steps, done), bytes, onApplied);
-        portion = done;
+        Steps next = new Steps(steps, bytes);
+        portion = next.done;
+        if (bytes <= SMALL_BYTES_MAX && steps.size() <= SMALL_ENTRIES_MAX) {
+            small.add(next);
+        } else {
+            next.handOver();
+        }
+    }
+
+    private final class Steps implements SmallPortions.Portion {
+        private final List<Step> steps;
+        private final long bytes;
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private int applied;
+
+        private Steps(List<Step> steps, long bytes) {
+            this.steps = steps;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return steps.stream().anyMatch(step -> step.result != null);
+        }
+
+        @Override
+        public boolean tryApply() {
+            for (; applied < steps.size(); applied++) {
+                if (!applyAtOnce(steps.get(applied))) {
+                    return false;
+                }
+            }
+            done.complete(null);
+            onApplied.run();
+            return true;
+        }
+
+        @Override
+        public void handOver() {
+            List<Step> rest = steps.subList(applied, steps.size());
+            queue.add(() -> apply(rest, done), bytes, onApplied);
+        }
+    }
+
+    /** Returns false if a worker must take the step. Workers also tell the callers of a replica that has stopped. */
+    private boolean applyAtOnce(Step step) {
+        if (machine.damage() != null || !step.isCommand()) {
+            return false;
+        }
+        ByteBuffer reply;
+        try {
+            reply = machine.tryApply(step.id(), step.entry.data());
+        } catch (RuntimeException | Error e) {
+            machine.withdraw(e);
+            return false;
+        }
+        if (reply != null && step.result != null) {
+            step.result.complete(reply);
+        }
+        return reply != null;
     }
 
     private void apply(List<Step> steps, CompletableFuture<Void> done) {
@@ -74,13 +149,13 @@ final class Application {
     }
 
     private void apply(Step step) {
-        EntryId id = new EntryId(step.entry.term(), step.entry.index());
+        EntryId id = step.id();
         CompletableFuture<ByteBuffer> result = step.result;
         if (machine.damage() != null) { // no read may believe that the entries up to this one are applied
             fail(result);
             return;
         }
-        if (step.entry.isMembers() || !step.entry.data().hasRemaining()) {
+        if (!step.isCommand()) {
             machine.skip(id, step.entry.isMembers() ? step.entry.data() : null);
             return;
         }
@@ -102,7 +177,7 @@ final class Application {
         }
     }
 
-    /** Completes when no worker uses the state machine any more. */
+    /** Completes when no thread uses the state machine any more. */
     CompletableFuture<Void> idle() {
         return portion;
     }

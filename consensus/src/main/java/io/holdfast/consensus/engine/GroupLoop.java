@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -33,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs all open replicas of a node. Each turn reads the links, runs the tasks that wait, sends one message to each other
+ * The thread that runs all open replicas of a node. Each turn reads the links, runs the tasks that wait, applies small entries, sends one message to each other
  * node, and flushes the journal once. Answers that vouch for something on disk leave after the flush. What arrives during a flush is the next
  * turn, so turns grow with the load.
  *
@@ -59,6 +61,7 @@ final class GroupLoop implements Closeable {
     private final Consumer<IOException> onDiskFailure;
     private final Executor callers;
     private final ApplyQueue applyQueue;
+    private final SmallPortions smallPortions = new SmallPortions(System::nanoTime);
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final Runnable wakeUp;
     private final Map<GroupId, OpenGroup> groups = new HashMap<>();
@@ -164,7 +167,10 @@ final class GroupLoop implements Closeable {
         return result;
     }
 
-    /** Completes the result of a caller. What follows it may block, so it does not run on the loop. */
+    /**
+     * Completes the result of a caller. What follows it may block, so it does not run on the loop. Only the results of
+     * {@link SmallPortions small entries} do.
+     */
     void answer(Runnable completion) {
         try {
             callers.execute(completion);
@@ -189,6 +195,10 @@ final class GroupLoop implements Closeable {
 
     ApplyQueue applyQueue() {
         return applyQueue;
+    }
+
+    SmallPortions smallPortions() {
+        return smallPortions;
     }
 
     Map<GroupId, OpenGroup> groups() {
@@ -290,6 +300,7 @@ final class GroupLoop implements Closeable {
             open = List.copyOf(groups.values());
             groups.clear();
             open.forEach(OpenGroup::stop);
+            smallPortions.handOverAll();
             applyQueue.start();
             hasEnded = true;
             runRemaining();
@@ -343,16 +354,33 @@ final class GroupLoop implements Closeable {
 
     private void finishTurn() throws IOException {
         applyQueue.finish();
-        List<OpenGroup> active = List.copyOf(touched.values());
-        touched.clear();
-        for (OpenGroup group : active) {
-            finish(group);
+        Set<OpenGroup> active = new LinkedHashSet<>();
+        finishTouched(active);
+        if (smallPortions.applyAwaited()) { // the callers propose their next entries, which share this flush
+            runTasks();
+            finishTouched(active);
         }
         links.flush();
         applyQueue.start();
-        if (journal.unflushedBytes() == 0) {
-            return;
+        if (journal.unflushedBytes() > 0) {
+            active.removeIf(group -> groups.get(group.id()) != group);
+            flush(List.copyOf(active));
         }
+        if (smallPortions.finishTurn()) { // last, because leaders wait for the answers of this node, not for its state
+            applyQueue.start();
+        }
+    }
+
+    private void finishTouched(Set<OpenGroup> active) throws IOException {
+        List<OpenGroup> due = List.copyOf(touched.values());
+        touched.clear();
+        for (OpenGroup group : due) {
+            finish(group);
+        }
+        active.addAll(due);
+    }
+
+    private void flush(List<OpenGroup> active) throws IOException {
         List<Written> written = new ArrayList<>(active.size());
         active.forEach(group -> written.add(group.member().written()));
         List<Runnable> due = afterFlush;

@@ -75,7 +75,8 @@ final class OpenGroup implements MemberOutput {
         this.tickAtMs = loop.nowMs();
         this.proposals = new Proposals(loop::answer);
         this.reads = new ReadWaiters(loop::answer);
-        this.application = new Application(machine, log, proposals, loop.applyQueue(), this::applied);
+        this.application =
+                new Application(machine, log, proposals, loop.applyQueue(), loop.smallPortions(), this::applied);
         this.member = new Member(
                 self,
                 new StoredLog(log),
@@ -269,9 +270,11 @@ final class OpenGroup implements MemberOutput {
             return;
         }
         isCopying = true;
+        loop.smallPortions().pause();
         machine.install(Peer.nodeIdOf(leader), new EntryId(0, minIndex + 1))
                 .whenComplete((end, failure) -> loop.execute(() -> {
                     isCopying = false;
+                    loop.smallPortions().resume();
                     copyPauseMs = failure == null
                             ? 0
                             : Math.max(COPY_PAUSE_MS_MIN, Math.min(2 * copyPauseMs, COPY_PAUSE_MS_MAX));

@@ -71,6 +71,47 @@ class SharedEngineTest {
     }
 
     @Test
+    void shouldApplyOnTheLoopOnlyWhatIsSmallAndCannotBlock() throws Exception {
+        GroupId group = start(1, SETTINGS);
+        Node leader = trio.awaitLeader(group);
+        TextMachine machine = leader.machine(group);
+
+        leader.write(group, "x".repeat(200_000));
+        assertThat(machine.lastThread()).startsWith("partition-apply");
+        leader.write(group, "7");
+        assertThat(machine.lastThread()).startsWith("partition-apply");
+        RaftTrio.await(
+                () -> { // a checkpoint may hold the lock
+                    SharedTrio.propose(leader.replica(group), "small").join();
+                    return machine.lastThread().startsWith("partition-loop");
+                });
+    }
+
+    @Test
+    void shouldServeOtherGroupsWhileAStateIsLocked() throws Exception {
+        GroupId locked = start(2, SETTINGS);
+        GroupId other = trio.groups().get(1);
+        Node leader = trio.awaitLeader(locked);
+        Node otherLeader = trio.awaitLeader(other);
+        List<CompletableFuture<ByteBuffer>> results = new ArrayList<>();
+
+        leader.machine(locked).holdLock(() -> {
+            ReplicatedGroup replica = leader.replica(locked);
+            long next = replica.logEnd().index() + 1;
+            results.add(SharedTrio.propose(replica, "one"));
+            while (replica.committedIndex() < next && replica.isLeader()) {
+                SharedTrio.propose(otherLeader.replica(other), "text").join();
+            }
+            results.add(SharedTrio.propose(replica, "two"));
+            leader.replica(other).readBarrier().join();
+            assertThat(results).noneMatch(CompletableFuture::isDone);
+        });
+
+        RaftTrio.get(results.get(1));
+        assertThat(leader.texts(locked)).containsExactly("one", "two");
+    }
+
+    @Test
     void shouldContinueAfterARestartOfAllNodes() throws Exception {
         GroupId group = start(1, SETTINGS);
         Node leader = trio.awaitLeader(group);

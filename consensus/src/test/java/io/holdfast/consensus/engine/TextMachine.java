@@ -27,6 +27,8 @@ final class TextMachine extends GroupMachine {
 
     private volatile boolean delaysCheckpoints;
 
+    private volatile String lastThread = "";
+
     /** The last checkpoint, and the machine that uses it. */
     static final class Disk {
         private volatile @Nullable Stored stored;
@@ -61,9 +63,28 @@ final class TextMachine extends GroupMachine {
         return last.end;
     }
 
+    /** Name of the thread that applied the last text. */
+    String lastThread() {
+        return lastThread;
+    }
+
+    /** Runs the step under the state lock, as a copy does. */
+    void holdLock(Runnable step) {
+        locked(() -> {
+            step.run();
+            return this;
+        });
+    }
+
     /** Lets the next command fail. */
     void failWith(Error next) {
         error = next;
+    }
+
+    /** Texts that end with a 7 could block. */
+    @Override
+    protected @Nullable ByteBuffer tryExecute(EntryId id, ByteBuffer command) {
+        return command.get(command.limit() - 1) == '7' ? null : execute(id, command);
     }
 
     @Override
@@ -72,6 +93,7 @@ final class TextMachine extends GroupMachine {
         if (due != null) {
             throw due;
         }
+        lastThread = Thread.currentThread().getName();
         texts.add(StandardCharsets.UTF_8.decode(command.duplicate()).toString());
         return command;
     }

@@ -1,0 +1,82 @@
+package io.holdfast.consensus.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.consensus.WakeUps;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SmallPortionsTest {
+    private final List<String> events = new ArrayList<>();
+    private final Runnable wakeConnection = () -> events.add("wake");
+    private long nowNanos;
+    private final SmallPortions portions = new SmallPortions(() -> nowNanos);
+
+    @Test
+    void shouldApplyWhatCallersAwaitFirstAndWakeThemOnce() {
+        add("follower", false, 1);
+        add("a", true, 1);
+        add("b", true, 1);
+
+        assertThat(portions.applyAwaited()).isTrue();
+        assertThat(portions.applyAwaited()).isFalse();
+        events.add("flush");
+        portions.finishTurn();
+
+        assertThat(events).containsExactly("a", "b", "wake", "flush", "follower");
+    }
+
+    @Test
+    void shouldLeaveToWorkersWhatDoesNotFitIntoTheTurn() {
+        add("a", true, SmallPortions.NANOS_PER_TURN / 2);
+        add("b", false, SmallPortions.NANOS_PER_TURN / 2);
+        add("c", false, 1);
+        portions.applyAwaited();
+        nowNanos += 10 * SmallPortions.NANOS_PER_TURN; // the flush
+        portions.finishTurn();
+
+        add("d", false, 1);
+        portions.finishTurn();
+
+        assertThat(events).containsExactly("a", "wake", "b", "worker c", "d");
+    }
+
+    @Test
+    void shouldApplyNothingWhileAnyReplicaCopies() {
+        add("a", true, 1);
+        portions.pause();
+        portions.pause();
+        portions.resume();
+        add("b", false, 1);
+        portions.resume();
+        add("c", false, 1);
+        portions.finishTurn();
+
+        assertThat(events).containsExactly("worker a", "worker b", "c");
+    }
+
+    private void add(String name, boolean isAwaited, long nanos) {
+        portions.add(new SmallPortions.Portion() {
+            @Override
+            public boolean isAwaited() {
+                return isAwaited;
+            }
+
+            @Override
+            public boolean tryApply() {
+                events.add(name);
+                nowNanos += nanos;
+                if (isAwaited) {
+                    WakeUps.wake(wakeConnection);
+                }
+                return true;
+            }
+
+            @Override
+            public void handOver() {
+                events.add("worker " + name);
+            }
+        });
+    }
+}
