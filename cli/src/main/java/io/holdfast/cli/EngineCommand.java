@@ -2,7 +2,6 @@ package io.holdfast.cli;
 
 import io.holdfast.client.ClusterAdmin;
 import io.holdfast.client.Engine;
-import io.holdfast.client.EngineFinding;
 import io.holdfast.client.EnginePlan;
 import io.holdfast.client.EngineStatus;
 import io.holdfast.client.HoldfastClient;
@@ -103,7 +102,7 @@ final class EngineCommand implements Callable<Integer> {
     /** Returns when the move is complete, or has another goal. */
     private static EngineStatus follow(ClusterAdmin admin, Engine wanted) throws InterruptedException {
         Progress progress = new Progress();
-        List<EngineFinding> shown = List.of();
+        List<String> shown = List.of();
         while (true) {
             EngineStatus status = status(admin, progress);
             // A node that was down can still name the earlier engine. A plan has the current metadata.
@@ -113,10 +112,11 @@ final class EngineCommand implements Callable<Integer> {
                 progress.clear();
                 return status;
             }
-            if (!status.waitsFor().equals(shown)) {
-                shown = status.waitsFor();
+            List<String> waits = EngineText.waits(status);
+            if (!waits.equals(shown)) {
+                shown = waits;
                 progress.clear();
-                EngineText.waits(status).forEach(Output::error);
+                waits.forEach(Output::error);
             }
             progress.show(EngineText.progress(status));
             Thread.sleep(POLL_MS);

@@ -2,7 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.text.Printable;
 
-/** One line on standard error that is rewritten as work proceeds. Without a terminal, prints a new line each time. */
+/** One line on standard error that is rewritten as work proceeds. Without a terminal, prints a new line for each change. */
 public final class Progress {
     private static final long EVERY_NANOS = 200_000_000L;
     private static final long EVERY_NANOS_PLAIN = 2_000_000_000L;
@@ -10,6 +10,7 @@ public final class Progress {
     private final boolean terminal = System.console() != null;
     private long shownAt;
     private int width;
+    private String printed = "";
 
     public synchronized void show(String text) {
         long now = System.nanoTime();
@@ -21,7 +22,8 @@ public final class Progress {
             String shown = Printable.of(text);
             Output.errorText("\r" + shown + " ".repeat(Math.max(0, width - shown.length())));
             width = shown.length();
-        } else {
+        } else if (!text.equals(printed)) {
+            printed = text;
             Output.error(text);
         }
     }

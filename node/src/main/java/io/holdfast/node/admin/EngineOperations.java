@@ -103,7 +103,7 @@ final class EngineOperations {
                     if (plan.getObstaclesCount() > 0 && !request.getForce()) {
                         EngineFinding first = plan.getObstacles(0);
                         throw Refusal.invalid(first.getAdvice() + ". The move has not started, because "
-                                + first.getProblem() + ". To start it nevertheless, force it");
+                                + first.getProblem() + ". With --force, it starts nevertheless");
                     }
                     return start(context, target).thenApply(ok -> plan);
                 }));
