@@ -38,7 +38,8 @@ final class EngineFindings {
                     .mapToLong(EngineLoad::getJournalBytesMax)
                     .max()
                     .orElse(0);
-            effects.add("afterwards idle partitions stay open, and each node needs " + size(journal) + " for its journal");
+            effects.add(
+                    "afterwards idle partitions stay open, and each node needs " + size(journal) + " for its journal");
         } else {
             int openMax = nodes.stream().mapToInt(EngineLoad::getOpenMax).min().orElse(0);
             effects.add("afterwards idle partitions hibernate, and at most " + openMax
