@@ -23,8 +23,11 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,7 +42,7 @@ class HiddenDamageIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of("storage.segment-size=64KiB"));
+        cluster = EmbeddedCluster.startWith(3, List.of("storage.segment-size=64KiB", RunningCluster.KAFKA));
         client = cluster.connect();
     }
 
@@ -84,6 +87,7 @@ class HiddenDamageIT {
             assertThat(readOne("all", node, node)).isEqualTo(node);
         }
         assertThat(readAll("all")).isEqualTo(RECORDS);
+        assertThat(fetchAll("all")).isEqualTo(RECORDS);
 
         for (int node = 1; node <= 3; node++) {
             flip("all", node, 4);
@@ -91,6 +95,7 @@ class HiddenDamageIT {
         assertThatThrownBy(() -> readAll("all"))
                 .isInstanceOfSatisfying(
                         HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.DATA_DAMAGED));
+        assertThatThrownBy(() -> fetchAll("all")).hasMessageContaining("corrupt message when fetching offset 4");
         assertThatThrownBy(() -> readOne("all", 1, 4)).hasMessageContaining("no replica can read");
         try (Subscription subscription = client.subjects()
                 .subscribe(SubscriptionSettings.builder("all")
@@ -160,6 +165,19 @@ class HiddenDamageIT {
             assertThat(before).isNotNegative();
             file.seek(position);
             file.write(before ^ 1);
+        }
+    }
+
+    /** The number of records that Kafka's consumer gets. It checks their checksums. */
+    private static int fetchAll(String topic) {
+        var partition = new org.apache.kafka.common.TopicPartition(topic, 0);
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", cluster.kafkaAddresses()),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            return KafkaCluster.poll(consumer, RECORDS).size();
         }
     }
 
