@@ -74,6 +74,7 @@ final class GroupLoop implements Closeable {
     private final Conditions conditions = new Conditions(this::answer);
     private long nowMs = System.nanoTime() / 1_000_000;
     private long tickAtMs;
+    private boolean isTickQueued;
     private long upkeepAtMs;
     private volatile boolean isClosed;
     private volatile boolean hasEnded;
@@ -344,12 +345,25 @@ final class GroupLoop implements Closeable {
 
     private void tick() {
         tickAtMs = nowMs + TICK_MS;
-        for (OpenGroup group : List.copyOf(groups.values())) {
-            guard(group, group::tick);
+        if (tasks.isEmpty()) {
+            tickGroups();
+        } else if (!isTickQueued) {
+            // A replica must not repeat a request whose answer waits among the tasks. That would add tasks faster than they run.
+            isTickQueued = true;
+            tasks.add(() -> {
+                isTickQueued = false;
+                tickGroups();
+            });
         }
         conditions.tick(nowMs);
 
         links.all().forEach(NodeLink::putSignOfLife);
+    }
+
+    private void tickGroups() {
+        for (OpenGroup group : List.copyOf(groups.values())) {
+            guard(group, group::tick);
+        }
     }
 
     private void finishTurn() throws IOException {

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells a follower when it has been without a leader for so long that it should stand for election. One thread at a time. */
 final class ElectionTimer {
+    private static final int TRIAL_DOUBLINGS_MAX = 2;
+
     private final MemberOutput out;
     private final Timing timing;
     private final RandomGenerator random;
@@ -16,6 +18,9 @@ final class ElectionTimer {
     private long timeoutMs;
     /** Until this time, the election in which this member last voted may still succeed. */
     private long electingUntilMs = Long.MIN_VALUE;
+
+    /** Trials since this member has last voted or heard a leader. */
+    private int trials;
 
     ElectionTimer(MemberOutput out, Timing timing, RandomGenerator random, long nowMs) {
         this.out = out;
@@ -33,13 +38,21 @@ final class ElectionTimer {
         timeoutMs = newTimeoutMs;
     }
 
-    /** For a member that only asks whether it would win an election. Nothing is lost by asking again soon. */
+    /** For a member that should soon ask whether it would win an election. */
     void restartForTrial(long nowMs) {
         restart(timing.retry() + random.nextLong(timing.retry()), nowMs);
     }
 
+    /** This member asks whether it would win an election. It asks again after pauses that double, because a node can have thousands. */
+    void tried(long nowMs) {
+        long pauseMs = timing.retry() << trials;
+        trials = Math.min(trials + 1, TRIAL_DOUBLINGS_MAX);
+        restart(pauseMs + random.nextLong(pauseMs), nowMs);
+    }
+
     /** This member has voted, for itself or for another one. */
     void voted(long nowMs) {
+        trials = 0;
         electingUntilMs = nowMs + timing.electionMin();
         restart(nowMs);
     }
@@ -51,6 +64,7 @@ final class ElectionTimer {
 
     /** The leader has sent a message about this group. */
     void leaderSeen(long nowMs) {
+        trials = 0;
         leaderSeenMs = nowMs;
         electingUntilMs = nowMs;
         restart(nowMs);

@@ -260,7 +260,7 @@ public final class Member {
         follow(null);
         role = isTrial ? Role.TRIAL : Role.CANDIDATE;
         if (isTrial) {
-            timer.restartForTrial(nowMs);
+            timer.tried(nowMs);
         } else {
             timer.voted(nowMs);
             enterTerm(term + 1, self);

@@ -3,6 +3,9 @@ package io.holdfast.consensus.engine.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +95,27 @@ class ElectionsTest {
         world.settle();
 
         assertThat(member("n2").leader()).isEqualTo("n1");
+    }
+
+    @Test
+    void shouldRepeatTrialsMoreRarelyWhileNobodyAnswers() {
+        // The repetitions of a request within one trial are the same object.
+        Set<Message> requests = Collections.newSetFromMap(new IdentityHashMap<>());
+        world.cutOff = "n1";
+        world.arrives = message -> {
+            if (message instanceof Message.VoteRequest) {
+                requests.add(message);
+            }
+            return false;
+        };
+        member("n2").leaderGone(0, world.now);
+
+        for (long end = world.now + 40 * world.timing.retry(); world.now < end; world.now++) {
+            member("n2").tick(world.now);
+            world.settle();
+        }
+
+        assertThat(requests).hasSizeBetween(6, 12);
     }
 
     private void waitForTrials() {
