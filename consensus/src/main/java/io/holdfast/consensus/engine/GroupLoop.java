@@ -348,7 +348,8 @@ final class GroupLoop implements Closeable {
         if (tasks.isEmpty()) {
             tickGroups();
         } else if (!isTickQueued) {
-            // A replica must not repeat a request whose answer waits among the tasks. That would add tasks faster than they run.
+            // A replica must not repeat a request whose answer waits among the tasks. That would add tasks faster than
+            // they run.
             isTickQueued = true;
             tasks.add(() -> {
                 isTickQueued = false;

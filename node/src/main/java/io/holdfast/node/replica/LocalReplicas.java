@@ -143,7 +143,7 @@ public final class LocalReplicas {
                     : partitions.interrupted(host, group, closedState, activator);
             state.addReplica(group, replica);
             if (!row.hasHibernation()) {
-                interrupted.put(replica, shareLog() ? 0 : partitions.lastWrittenMs(group));
+                interrupted.put(replica, replica.hasSharedLog() ? 0 : partitions.lastWrittenMs(group));
             }
         }
         return interrupted.entrySet().stream()
