@@ -63,12 +63,17 @@ function disk(history, node) {
   return all ? html`${bar(1 - free / all, `${percent(1 - free / all)} used`)} ${bytes(all - free)} of ${bytes(all)}` : '–';
 }
 
+/** Damage of the journal or of the state tables belongs to no partition. */
+function damageText({ partition, reason }) {
+  return partition.topic ? `${partition.topic}/${partition.partition}: ${reason}` : reason;
+}
+
 function scrubState(state) {
   if (state === undefined) {
     return '–';
   }
   const damage = state.damaged.length > 0
-    ? html` ${badge(`${state.damaged.length} damaged`, 'bad')} ${state.damaged.map((one) => `${one.partition.topic}/${one.partition.partition}: ${one.reason}`).join(', ')}` : nothing;
+    ? html` ${badge(`${state.damaged.length} damaged`, 'bad')} ${state.damaged.map(damageText).join(', ')}` : nothing;
   const total = Number(state.bytesTotal);
   return html`${state.running ? `${percent(total === 0 ? 0 : Number(state.bytesChecked) / total)} of ${bytes(total)}`
     : state.finished ? time(state.finished) : 'not yet'}${damage}`;
