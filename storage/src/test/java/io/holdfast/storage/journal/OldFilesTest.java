@@ -133,15 +133,15 @@ class OldFilesTest {
     /** The load ends when the file is in the journal, spare, or partly written over. */
     @Test
     void shouldEraseEntriesInFilesThatAreUsedAgain() throws IOException {
-        for (int later = 0; later < 16; later++) {
+        for (int later = 0; later < 24; later++) {
             for (int i = 0; i < 3; i++) {
                 writeWithCheckpoint(A, "x".repeat(3000) + SECRET);
             }
-            pass(10);
+            pass(100);
             for (int i = 0; i < later; i++) {
                 writeWithCheckpoint(B, "y".repeat(3000));
             }
-            pass(RETENTION_SECONDS - 10);
+            pass(RETENTION_SECONDS - 100);
 
             assertThat(filesWith(SECRET)).as("after %d entries", later).isEmpty();
         }
