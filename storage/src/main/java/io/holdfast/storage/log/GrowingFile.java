@@ -22,6 +22,8 @@ final class GrowingFile implements Closeable {
     private volatile long written;
 
     private @Nullable Tail tail;
+    /** Whether the position of the channel is known to be {@link #written}. */
+    private boolean isChannelAtEnd;
 
     private record Tail(ByteBuffer bytes, BufferPool pool) {}
 
@@ -49,9 +51,7 @@ final class GrowingFile implements Closeable {
         }
         ByteBuffer room = bytes <= pool.bufferBytes() / 2 ? roomFor(bytes, pool) : null;
         if (room == null) {
-            writeTail();
-            write(parts, bytes);
-            written += bytes;
+            writeAfterTail(parts, bytes);
         } else {
             for (ByteBuffer part : parts) {
                 room.put(part);
@@ -60,23 +60,11 @@ final class GrowingFile implements Closeable {
         size += bytes;
     }
 
-    private void write(ByteBuffer[] parts, long bytes) throws IOException {
-        if (parts.length == 1) {
-            writeFully(channel, parts[0], written);
-            return;
+    /** Null if the tail is full, or if there is no buffer for one. */
+    private @Nullable ByteBuffer roomFor(long bytes, BufferPool pool) {
+        if (tail != null) {
+            return tail.bytes.remaining() >= bytes ? tail.bytes : null;
         }
-        channel.position(written); // a write of several parts cannot name its position
-        long left = bytes;
-        while (left > 0) {
-            left -= channel.write(parts);
-        }
-    }
-
-    private @Nullable ByteBuffer roomFor(long bytes, BufferPool pool) throws IOException {
-        if (tail != null && tail.bytes.remaining() >= bytes) {
-            return tail.bytes;
-        }
-        writeTail();
         ByteBuffer taken = channel.isOpen() ? pool.take() : null;
         tail = taken == null ? null : new Tail(taken, pool);
         return taken;
@@ -84,10 +72,30 @@ final class GrowingFile implements Closeable {
 
     private synchronized void writeTail() throws IOException {
         if (tail != null) {
-            writeFully(channel, tail.bytes.duplicate().flip(), written);
-            written = size;
-            dropTail();
+            writeAfterTail(new ByteBuffer[0], 0);
         }
+    }
+
+    /** Writes the tail and the parts with one system call. */
+    private void writeAfterTail(ByteBuffer[] parts, long bytes) throws IOException {
+        ByteBuffer[] all = parts;
+        if (tail != null) {
+            all = new ByteBuffer[1 + parts.length];
+            all[0] = tail.bytes.duplicate().flip();
+            System.arraycopy(parts, 0, all, 1, parts.length);
+        }
+        if (!isChannelAtEnd) {
+            channel.position(written); // a write of several parts cannot name its position
+        }
+        isChannelAtEnd = false;
+        long end = size + bytes;
+        long left = end - written;
+        while (left > 0) {
+            left -= channel.write(all);
+        }
+        isChannelAtEnd = true;
+        written = end;
+        dropTail();
     }
 
     private void dropTail() {
@@ -135,6 +143,7 @@ final class GrowingFile implements Closeable {
     /** Cuts off everything from this position on. The new size is on disk after the next {@link #force}. */
     synchronized void truncate(long end) throws IOException {
         writeTail();
+        isChannelAtEnd = false;
         channel.truncate(end);
         size = end;
         written = end;

@@ -34,6 +34,22 @@ class GrowingFileTest {
     }
 
     @Test
+    void shouldWriteAFullBufferTogetherWithTheNextParts() throws IOException {
+        try (GrowingFile file = create("one")) {
+            for (int i = 0; i < 3; i++) {
+                file.append(pool, ByteBuffer.allocate(40));
+            }
+            assertThat(file.path()).hasSize(120);
+
+            file.truncate(1);
+            file.append(pool, ByteBuffer.wrap(new byte[] {7}));
+            file.force();
+
+            assertThat(file.path()).hasBinaryContent(new byte[] {0, 7});
+        }
+    }
+
+    @Test
     void shouldWriteAtOnceWhileAllBuffersAreInUse() throws IOException {
         try (GrowingFile first = create("first");
                 GrowingFile second = create("second")) {
