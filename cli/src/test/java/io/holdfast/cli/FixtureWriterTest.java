@@ -39,6 +39,28 @@ class FixtureWriterTest {
         }
     }
 
+    /** A journal with entries whose records are only in segments. No checkpoint has them. */
+    @Test
+    void writeLargeEntries() throws Exception {
+        LocalCluster cluster =
+                LocalCluster.createOnFreePorts(folder.resolve("large"), 1, List.of("partitions:", "  engine: shared"));
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                StoredLargeEntries.write(client);
+                int level = client.cluster().describe().featureLevel();
+                node.kill();
+                if (level >= 2) {
+                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "shared-large.zip"));
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     private void write(String engine, String end) throws Exception {
         String name = engine + "-" + end;
         LocalCluster cluster =

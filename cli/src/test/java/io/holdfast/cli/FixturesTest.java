@@ -70,6 +70,38 @@ class FixturesTest {
         }
     }
 
+    @Test
+    void shouldOpenAJournalWithoutTheRecordsOfLargeEntries() throws Exception {
+        Path data = unzip(2, "shared-large");
+        assertThat(StoredLargeEntries.isInJournal(data, "between")).isTrue();
+        assertThat(StoredLargeEntries.isInJournal(data, StoredLargeEntries.LARGE))
+                .isFalse();
+
+        try (Node node = OneNode.start(data, host, "partitions.engine=shared");
+                HoldfastClient client = HoldfastClient.connect(node.address());
+                Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of(StoredLargeEntries.TOPIC, null, "new".getBytes(UTF_8)))
+                    .join();
+
+            assertThat(StoredState.values(client, StoredLargeEntries.TOPIC))
+                    .containsExactlyElementsOf(Stream.concat(StoredLargeEntries.VALUES.stream(), Stream.of("new"))
+                            .toList());
+        }
+    }
+
+    @Test
+    void shouldKeepLargeEntriesWholeUntilTheClusterIsUpgraded() throws Exception {
+        Path data = unzip(1, "shared-stopped");
+
+        try (Node node = OneNode.start(data, host, "partitions.engine=shared");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredLargeEntries.write(client);
+        }
+
+        assertThat(StoredLargeEntries.isInJournal(data, StoredLargeEntries.LARGE))
+                .isTrue();
+    }
+
     @ParameterizedTest
     @MethodSource("levels")
     void shouldRestoreABackup(int level) throws Exception {

@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.consensus.engine.JournalHealth;
 import io.holdfast.consensus.engine.SharedHost;
 import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.ratis.host.RatisHost;
@@ -54,7 +55,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
         this.tls = tls;
         this.onFatal = onFatal;
         this.folder = base.data.resolve(DataParts.JOURNAL);
-        state.watch(this::passAddresses);
+        state.watch(this::passMetadata);
         raft.serve(SharedHost.preamble(), this::accept);
     }
 
@@ -79,7 +80,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                         + ". It is unknown which data reached the disk, so this process stops. The other"
                         + " replicas have everything that was acknowledged"));
         running = host;
-        passAddresses();
+        passMetadata();
         return host;
     }
 
@@ -88,12 +89,15 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
         return Optional.ofNullable(running).map(SharedHost::journalHealth);
     }
 
-    private void passAddresses() {
+    private void passMetadata() {
         SharedHost host = running;
         if (host != null) {
             host.know(state.image().nodes().values().stream()
                     .map(MetadataImage::peer)
                     .toList());
+            if (state.image().supports(FeatureLevel.SECOND)) {
+                host.writeLargeEntriesOnce();
+            }
         }
     }
 

@@ -120,18 +120,19 @@ public final class Scenarios {
                             POWER)
                     .smoke(),
             Scenario.of(
-                    "power-torn",
-                    "the same as power, but a part of the data that was not flushed stays, and ends in the middle of a"
-                            + " write",
-                    run -> PowerScripts.power(run, true),
-                    POWER),
+                            "power-torn",
+                            "the same as power, but a part of the data that was not flushed stays, and ends in the middle of a"
+                                    + " write",
+                            run -> PowerScripts.power(run, true),
+                            POWER)
+                    .with(LogWorkload.of(LogShape.LARGE_ENTRIES)),
             Scenario.of(
                             "power-long-entries",
                             "all nodes lose power repeatedly while they flush Raft entries of several pages",
                             PowerScripts::powerInLongEntries,
                             POWER,
                             SYNCS)
-                    .with(LogWorkload.of(LogShape.LONG_ENTRIES)),
+                    .with(LogWorkload.of(LogShape.LONG_ENTRIES), LogWorkload.of(LogShape.LARGE_ENTRIES)),
             Scenario.of(
                     "power-and-pause",
                     "of two nodes that acknowledged, one loses power and the other is suspended; then the third one"

@@ -29,8 +29,11 @@ public record LogShape(
     /** Raft entries that are written while another one is flushed. Nearly all have several pages. */
     public static final LogShape LONG_ENTRIES = new LogShape("long-entries", 2, 6, 2, SEVERAL_PAGES, 1, 0, 0);
 
+    /** Records that the shared engine writes only to segments, between small ones that it also writes to its journal. */
+    public static final LogShape LARGE_ENTRIES = new LogShape("large-entries", 2, 3, 20, 400_000, 4, 0, 0);
+
     /** Records that are only in segments, and not in the Raft log. The oldest are trimmed continuously. */
-    public static final LogShape TRIMMED = new LogShape("trimmed", 1, 2, 10, 100_000, 1, 0, 2 << 20);
+    public static final LogShape TRIMMED = new LogShape("trimmed", 1, 2, 20, 200_000, 1, 0, 2 << 20);
 
     /** A partition that is slow to copy. */
     public static final LogShape BULK = new LogShape("bulk", 1, 3, 20, 60_000, 1, 2_000, 0);

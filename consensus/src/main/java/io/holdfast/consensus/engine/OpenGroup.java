@@ -36,6 +36,7 @@ final class OpenGroup implements MemberOutput {
     private final String self;
     private final GroupMachine machine;
     private final GroupLog log;
+    private final StoredLog entries;
     private final GroupLoop loop;
     private final Executor events;
     private final Consumer<GroupView> observer;
@@ -62,6 +63,7 @@ final class OpenGroup implements MemberOutput {
             String self,
             GroupMachine machine,
             GroupLog log,
+            LargeEntries large,
             GroupLoop loop,
             Executor events,
             Consumer<GroupView> observer) {
@@ -77,9 +79,10 @@ final class OpenGroup implements MemberOutput {
         this.reads = new ReadWaiters(loop::answer);
         this.application =
                 new Application(machine, log, proposals, loop.applyQueue(), loop.smallPortions(), this::applied);
+        this.entries = new StoredLog(log, machine, large, new Steps());
         this.member = new Member(
                 self,
-                new StoredLog(log),
+                entries,
                 checkpoint(),
                 log.term(),
                 log.votedFor(),
@@ -180,7 +183,7 @@ final class OpenGroup implements MemberOutput {
     /** Called at the end of each turn in which something happened to this replica. */
     void finishTurn() throws IOException {
         member.replicate();
-        application.applyTo(member.commit());
+        application.applyTo(Math.min(member.commit(), entries.lastWritten()));
         if (!isCalm()) {
             tickAtMs = loop.nowMs();
         }
@@ -208,7 +211,7 @@ final class OpenGroup implements MemberOutput {
                 member.leader(),
                 member.isReady(),
                 member.commit(),
-                new EntryId(log.termAt(log.last()), log.last()),
+                new EntryId(entries.termAt(entries.last()), entries.last()),
                 member.members(),
                 member.membersIndex(),
                 followers);
@@ -223,8 +226,25 @@ final class OpenGroup implements MemberOutput {
     CompletableFuture<Void> stop() {
         proposals.abandon();
         reads.abandon();
+        CompletableFuture<?> stored = entries.stop();
         observer.accept(view().stopped());
-        return application.idle();
+        return CompletableFuture.allOf(application.idle(), stored);
+    }
+
+    private final class Steps implements HeldEntries.Loop {
+        @Override
+        public void execute(GroupLoop.Task step) {
+            loop.execute(() -> {
+                if (loop.groups().get(id) == OpenGroup.this) {
+                    loop.inside(OpenGroup.this, step);
+                }
+            });
+        }
+
+        @Override
+        public void afterFlush(GroupLoop.Task step) {
+            loop.afterFlush(() -> execute(step));
+        }
     }
 
     // ---- what the member wants done

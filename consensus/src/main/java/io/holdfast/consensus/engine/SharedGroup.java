@@ -345,10 +345,12 @@ final class SharedGroup implements ReplicatedGroup {
         return false;
     }
 
-    /** The log as the state machine sees it. Commands after the last checkpoint are applied again after a start, so it needs none. */
+    /** The log as the state machine sees it. After a start, it needs only the commands whose payloads it has stored. */
     private final class SharedLog implements EntryLog {
         @Override
-        public void forEachAfter(long index, Visitor visitor) {}
+        public void forEachAfter(long index, Visitor visitor) throws IOException {
+            host.forEachStored(group, index, visitor);
+        }
 
         @Override
         public boolean contains(EntryId entry) throws IOException {

@@ -5,9 +5,11 @@ import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
+import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
+import io.holdfast.consensus.raft.PayloadStore.Command;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.storage.journal.GroupLog;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +53,9 @@ public final class SharedHost implements GroupHost, Closeable {
             CheckpointQueue.RUNNING_MAX, new DefaultThreadFactory("partition-checkpoint", true));
     private final CheckpointQueue checkpoints =
             new CheckpointQueue(checkpointThreads, System::nanoTime, LockSupport::parkNanos);
+    private final ExecutorService payloadThreads =
+            Executors.newFixedThreadPool(LargeEntries.THREADS, new DefaultThreadFactory("partition-payloads", true));
+    private final LargeEntries large = new LargeEntries(LargeEntries.PAYLOAD_BYTES_MIN, payloadThreads);
     private final ExecutorService events =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("partition-events", true));
     /** The groups that have a log here. */
@@ -77,6 +83,9 @@ public final class SharedHost implements GroupHost, Closeable {
         this.self = self;
         this.journal = Journal.open(folder, settings);
         journal.groups().forEach(id -> known.add(new GroupId(id)));
+        known.stream()
+                .filter(id -> journal.group(id.uuid()).lastWithoutPayload(0) > 0)
+                .forEach(large::add);
         this.links = new NodeLinks(self, clusterId, opener);
         this.loop = new GroupLoop(journal, timing, links, this::keepUp, onDiskFailure, workers);
         loop.start();
@@ -94,6 +103,11 @@ public final class SharedHost implements GroupHost, Closeable {
 
     public JournalHealth journalHealth() {
         return new JournalHealth(journal, loop);
+    }
+
+    /** From now on, large entries are written once. Call it only at feature level 2: earlier versions cannot read such a journal. */
+    public void writeLargeEntriesOnce() {
+        large.allow();
     }
 
     /** The first eight bytes of connections for {@link #accept}. */
@@ -154,7 +168,7 @@ public final class SharedHost implements GroupHost, Closeable {
             if (isNew) {
                 log.vote(0, null); // from now on, a missing log means that votes were lost
             }
-            OpenGroup group = new OpenGroup(self.name(), machine, log, loop, events, observer);
+            OpenGroup group = new OpenGroup(self.name(), machine, log, large, loop, events, observer);
             loop.groups().put(id, group);
             loop.touch(group);
             observer.accept(group.view());
@@ -162,6 +176,22 @@ public final class SharedHost implements GroupHost, Closeable {
         });
         known.add(id);
         return opened;
+    }
+
+    /** Passes the commands after this index whose payloads the state machine of a closed replica must have. */
+    void forEachStored(GroupId id, long index, EntryLog.Visitor visitor) throws IOException {
+        long after = index;
+        while (large.includes(id)) {
+            long from = after;
+            List<Command> commands = loop.call(() -> StoredLog.storedCommands(journal.group(id.uuid()), from));
+            if (commands.isEmpty()) {
+                return;
+            }
+            for (Command command : commands) {
+                visitor.visit(command.id(), command.bytes());
+                after = command.id().index();
+            }
+        }
     }
 
     /** Whether the log of the group has this entry. */
@@ -194,6 +224,7 @@ public final class SharedHost implements GroupHost, Closeable {
             return id;
         });
         known.remove(id);
+        large.remove(id);
     }
 
     /** Takes a checkpoint if entries were applied since the last one. */
@@ -272,6 +303,7 @@ public final class SharedHost implements GroupHost, Closeable {
             group.machine().close();
         }
         workers.shutdown();
+        payloadThreads.shutdown();
         checkpointThreads.shutdown();
         events.shutdown();
         journal.close();

@@ -11,6 +11,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.PartitionCheckpoint;
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
  * <p>The payloads of entries, which are batches, go directly into the segments of the log, once per replica. The Raft log itself holds only
  * a header of some tens of bytes. {@code write} completes only when the payload is on disk. A Raft entry therefore never exists without its
  * payload. A small payload may also be part of the command, and so of the Raft log. In that case {@code write} does not wait for the disk.
+ * On the shared engine all commands arrive with their payloads, and large ones are taken out by {@link SegmentPayloads}.
  */
 final class PartitionMachine extends GroupMachine {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMachine.class);
@@ -66,6 +68,8 @@ final class PartitionMachine extends GroupMachine {
     private final NewRecords newRecords;
     /** Held for writing while a copied log replaces the current one. Taken after the state lock if both are needed. */
     private final ReadWriteLock replacing = new ReentrantReadWriteLock();
+
+    private final SegmentPayloads payloads = new SegmentPayloads(this::log, replacing.readLock());
 
     private volatile @Nullable PartitionLog log;
     private volatile @Nullable PartitionState state;
@@ -133,6 +137,7 @@ final class PartitionMachine extends GroupMachine {
         state = new PartitionState(checkpoint, rows);
         restoreMembers(checkpoint.getMembers().asReadOnlyByteBuffer());
         logFolder = checkpoint.getLogFolder();
+        payloads.continueAfter(checkpoint.getAppliedIndex());
         log = opened;
         ends.set(opened.nextOffset(), state().stableOffset(opened.nextOffset()));
     }
@@ -234,12 +239,12 @@ final class PartitionMachine extends GroupMachine {
 
     @Override
     public void truncate(long index) {
-        replacing.readLock().lock();
-        try {
-            log().truncate(index);
-        } finally {
-            replacing.readLock().unlock();
-        }
+        payloads.truncate(index);
+    }
+
+    @Override
+    public PayloadStore payloadStore() {
+        return payloads;
     }
 
     /** The frame with the payload of an entry. */

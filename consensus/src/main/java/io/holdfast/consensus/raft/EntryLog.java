@@ -11,7 +11,8 @@ public interface EntryLog {
     }
 
     /**
-     * Passes all commands after this index to the visitor, in order. Only for a machine that is being opened.
+     * Passes all commands after this index to the visitor, in order. Only for a machine that is being opened. The log may leave out
+     * the last commands if they include their payloads, and the machine has not stored these.
      *
      * @throws IOException if the log is damaged, or the visitor failed
      */

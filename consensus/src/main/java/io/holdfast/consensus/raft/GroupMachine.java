@@ -150,6 +150,11 @@ public abstract class GroupMachine {
     /** Forgets the payloads of entries from this index on, because the leader replaces these entries. */
     public void truncate(long index) {}
 
+    /** For a Raft log whose entries arrive with their payloads in the commands. Null if commands have no payloads. */
+    public @Nullable PayloadStore payloadStore() {
+        return null;
+    }
+
     /** Whether this replica has ever stored a payload. If so, an empty Raft log means that entries were lost. */
     public boolean hasPayloads() {
         return false;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   RESET     index (8)  term (8)
  *   VOTE      term (8)  length, or -1 for no vote (2)  name
  *   DELETE
+ *   ENTRY_WITHOUT_PAYLOAD  as ENTRY
  * </pre>
  *
  * <p>The checksum of a batch includes the salt of the file, and everything after the checksum. Batches count up through all files. One
@@ -41,7 +42,8 @@ final class Batch {
         TRUNCATE,
         RESET,
         VOTE,
-        DELETE;
+        DELETE,
+        ENTRY_WITHOUT_PAYLOAD;
 
         private static final Kind[] ALL = values();
 
@@ -61,8 +63,15 @@ final class Batch {
     }
 
     /** Returns the position of the entry's checksum, which its data follows. */
-    int entry(UUID group, long index, long term, long previousTerm, boolean isMembers, ByteBuffer data) {
-        begin(Kind.ENTRY, group, 33 + data.remaining())
+    int entry(
+            UUID group,
+            long index,
+            long term,
+            long previousTerm,
+            boolean isMembers,
+            boolean lacksPayload,
+            ByteBuffer data) {
+        begin(lacksPayload ? Kind.ENTRY_WITHOUT_PAYLOAD : Kind.ENTRY, group, 33 + data.remaining())
                 .putLong(index)
                 .putLong(term)
                 .putLong(previousTerm)

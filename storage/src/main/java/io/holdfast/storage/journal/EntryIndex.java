@@ -18,6 +18,7 @@ final class EntryIndex {
     private long[] terms = new long[4];
     private long[] places = new long[4];
     private int[] lengths = new int[4];
+    private boolean[] lackPayload = new boolean[4];
     private @Nullable ByteBuffer[] data = new ByteBuffer[4];
 
     /**
@@ -85,8 +86,17 @@ final class EntryIndex {
         terms[at] = term;
         places[at] = packed(place);
         lengths[at] = place.length;
+        lackPayload[at] = false;
         data[at] = itsData;
         count++;
+    }
+
+    boolean lacksPayload(long index) {
+        return lackPayload[at(index)];
+    }
+
+    void setLacksPayload(long index, boolean lacks) {
+        lackPayload[at(index)] = lacks;
     }
 
     /** The entry's data is now at another place. */
@@ -113,6 +123,7 @@ final class EntryIndex {
         terms = Arrays.copyOf(Arrays.copyOfRange(terms, offset, offset + count), size);
         places = Arrays.copyOf(Arrays.copyOfRange(places, offset, offset + count), size);
         lengths = Arrays.copyOf(Arrays.copyOfRange(lengths, offset, offset + count), size);
+        lackPayload = Arrays.copyOf(Arrays.copyOfRange(lackPayload, offset, offset + count), size);
         data = Arrays.copyOf(Arrays.copyOfRange(data, offset, offset + count), size);
         offset = 0;
     }

@@ -125,6 +125,21 @@ public final class GroupLog {
         return entries.placeOf(index).length();
     }
 
+    /** Whether the entry was added by {@link #appendWithoutPayload}. */
+    public boolean lacksPayload(long index) {
+        return entries.lacksPayload(index);
+    }
+
+    /** The last entry that lacks its payload; {@code after} if no later one does. */
+    public long lastWithoutPayload(long after) {
+        for (long index = last(); index > Math.max(after, start); index--) {
+            if (lacksPayload(index)) {
+                return index;
+            }
+        }
+        return after;
+    }
+
     /** The last entry that a checkpoint is known to have. */
     private long checkpointed() {
         return Math.max(checkpointed, start);
@@ -154,12 +169,22 @@ public final class GroupLog {
 
     /** Adds the next entry. Its data is kept while there is room in memory. */
     public void append(long itsTerm, boolean isMembers, ByteBuffer data) throws IOException {
+        append(itsTerm, isMembers, false, data);
+    }
+
+    /** Adds the next entry, whose payload is on disk elsewhere. Versions before feature level 2 cannot open the journal afterwards. */
+    public void appendWithoutPayload(long itsTerm, ByteBuffer data) throws IOException {
+        append(itsTerm, false, true, data);
+    }
+
+    private void append(long itsTerm, boolean isMembers, boolean lacksPayload, ByteBuffer data) throws IOException {
         long index = last() + 1;
         long previousTerm = termAt(last());
         Batch batch = journal.batch();
-        int position = batch.entry(group, index, itsTerm, previousTerm, isMembers, data);
+        int position = batch.entry(group, index, itsTerm, previousTerm, isMembers, lacksPayload, data);
         boolean isHeld = journal.hold(data.remaining());
         add(index, itsTerm, isMembers, journal.placeInBatch(position, data.remaining()), isHeld ? alone(data) : null);
+        entries.setLacksPayload(index, lacksPayload);
     }
 
     /** The data without the rest of its array, for example the other entries of a message. */
@@ -262,6 +287,7 @@ public final class GroupLog {
         EntryIndex copy = new EntryIndex();
         for (long index = checkpointed() + 1; isIn(index, file); index++) {
             copy.add(index, entries.termAt(index), entries.placeOf(index), null);
+            copy.setLacksPayload(index, lacksPayload(index));
         }
         return new Part(this, termAt(checkpointed()), copy, Set.copyOf(changesOfMembers));
     }
@@ -305,7 +331,13 @@ public final class GroupLog {
 
     // ---- recovery
 
-    void replayEntry(long index, long itsTerm, long previousTerm, boolean isMembers, EntryIndex.Place place)
+    void replayEntry(
+            long index,
+            long itsTerm,
+            long previousTerm,
+            boolean isMembers,
+            boolean lacksPayload,
+            EntryIndex.Place place)
             throws DamagedLogException {
         if (start == UNKNOWN) { // the entries before are in files that were dropped
             start = index - 1;
@@ -316,6 +348,7 @@ public final class GroupLog {
                     + last() + " of term " + termAt(last()));
         }
         add(index, itsTerm, isMembers, place, null);
+        entries.setLacksPayload(index, lacksPayload);
     }
 
     void replayTruncate(long from) {

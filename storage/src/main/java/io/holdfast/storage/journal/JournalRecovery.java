@@ -123,7 +123,7 @@ final class JournalRecovery {
             UUID group = new UUID(records.getLong(), records.getLong());
             GroupLog log = journal.group(group);
             switch (kind) {
-                case ENTRY -> replayEntry(log, records, file, position);
+                case ENTRY, ENTRY_WITHOUT_PAYLOAD -> replayEntry(log, kind, records, file, position);
                 case TRUNCATE -> log.replayTruncate(records.getLong());
                 case RESET -> log.replayReset(records.getLong(), records.getLong());
                 case VOTE -> log.replayVote(records.getLong(), name(records));
@@ -132,7 +132,7 @@ final class JournalRecovery {
         }
     }
 
-    private static void replayEntry(GroupLog log, ByteBuffer records, JournalFile file, long position)
+    private static void replayEntry(GroupLog log, Batch.Kind kind, ByteBuffer records, JournalFile file, long position)
             throws DamagedLogException {
         long index = records.getLong();
         long term = records.getLong();
@@ -144,6 +144,7 @@ final class JournalRecovery {
                 term,
                 previousTerm,
                 isMembers,
+                kind == Batch.Kind.ENTRY_WITHOUT_PAYLOAD,
                 new EntryIndex.Place(file.number(), position + records.position(), length));
         records.position(records.position() + Batch.CHECKSUM_BYTES + length);
     }

@@ -136,6 +136,7 @@ final class Rewrite {
                 entries.termAt(index),
                 index == entries.first() ? part.previousTerm() : entries.termAt(index - 1),
                 part.changesOfMembers().contains(index),
+                entries.lacksPayload(index),
                 bytes.position(Batch.CHECKSUM_BYTES));
         batch.replaceChecksum(position, isCutOff ? ~Batch.checksum(bytes) : bytes.getInt(0));
         return position;

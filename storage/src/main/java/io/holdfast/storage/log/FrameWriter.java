@@ -70,11 +70,19 @@ final class FrameWriter {
 
     /** See {@link PartitionLog#ensureWritten}. */
     void ensureWritten(FrameId id, ByteBuffer payload) throws IOException {
-        if (pending.get(id) != null) {
-            return;
+        if (!pending.wasWritten(id)) {
+            writeOnce(id, payload);
+            flushes.writeBackIfDue();
         }
+    }
+
+    /** Writes a frame unless another thread has done so, and leaves it to the next flush. */
+    void writeOnce(FrameId id, ByteBuffer payload) throws IOException {
         flushes.checkUsable();
         synchronized (writing) {
+            if (pending.wasWritten(id)) {
+                return;
+            }
             Segment segment = segmentFor(id);
             long position = segment.write(FrameHeader.of(id, payload), payload, settings.buffers());
             pending.add(new PendingFrame(id, segment, position, payload.remaining(), payload));
@@ -82,7 +90,6 @@ final class FrameWriter {
             bytesWritten += bytes;
             flushes.leaveBehind(segment, bytes);
         }
-        flushes.writeBackIfDue();
     }
 
     /** Whether the frame goes into a segment that exists. */

@@ -45,7 +45,7 @@ final class LogApplier {
             offset += batch.recordCount();
         }
         frame.segment().applied(frame.end());
-        pending.remove(frame);
+        pending.applied(frame);
         offsets.advanceTo(offset);
     }
 

@@ -146,7 +146,6 @@ final class LogRecovery {
                 }
             }
         }
-        long lastId = names.stream().mapToLong(SegmentName::id).max().orElse(-1);
         for (SegmentName name : names) {
             SegmentState state = states.get(name);
             if (state == null && (name.id() <= newestId || name.generation() > 0)) {
@@ -155,8 +154,7 @@ final class LogRecovery {
                 leftOver.add(name);
                 continue;
             }
-            Segment segment =
-                    Segment.open(directory, identity, name, state, name.id() == lastId || !needsFrames, Access.WRITE);
+            Segment segment = Segment.open(directory, identity, name, state, Access.WRITE);
             if (segment == null) {
                 leftOver.add(name);
             } else {

@@ -128,7 +128,7 @@ public final class PartitionLog implements Closeable {
             for (SegmentState state : checkpoint.segments()) {
                 SegmentName name = new SegmentName(state.id(), state.generation());
                 segments.add(Objects.requireNonNull(
-                        Segment.open(directory, identity, name, state, false, Access.READ),
+                        Segment.open(directory, identity, name, state, Access.READ),
                         "a segment with a state is there"));
             }
             segments.sort(Comparator.comparing(Segment::id));
@@ -178,6 +178,15 @@ public final class PartitionLog implements Closeable {
         } catch (IOException e) {
             throw FailedWriteException.of(e);
         }
+    }
+
+    /**
+     * Appends the payload of an entry that may not be committed, unless it was written before. It is on disk after {@link #flush}. Frames
+     * must be in the order of their entries, so the caller first passes the earlier entries that may not be applied. The apply thread may
+     * call {@link #ensureWritten} for those meanwhile.
+     */
+    public void writeAhead(FrameId id, ByteBuffer payload) throws IOException {
+        writer.writeOnce(id, payload);
     }
 
     /** Whether {@link #ensureWritten} needs neither a new file nor {@link #flushIfFarBehind} first. */

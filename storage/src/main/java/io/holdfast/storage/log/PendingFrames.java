@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** The frames that are written but not yet applied, by Raft index. Thread-safe. */
 final class PendingFrames {
     private final ConcurrentNavigableMap<Long, PendingFrame> byIndex = new ConcurrentSkipListMap<>();
+    /** Raft index of the last applied frame. */
+    private volatile long appliedIndex = -1;
 
     void add(PendingFrame frame) {
         byIndex.put(frame.id().index(), frame);
@@ -22,7 +24,13 @@ final class PendingFrames {
         return frame != null && frame.id().equals(id) ? frame : null;
     }
 
-    void remove(PendingFrame frame) {
+    /** Whether the frame is here, or was applied. A frame that is being applied counts in any case. */
+    boolean wasWritten(FrameId id) {
+        return get(id) != null || id.index() <= appliedIndex;
+    }
+
+    void applied(PendingFrame frame) {
+        appliedIndex = frame.id().index();
         byIndex.remove(frame.id().index(), frame);
     }
 

@@ -83,16 +83,11 @@ final class Segment implements Closeable {
      * Opens an existing segment.
      *
      * @param state the segment as the checkpoint describes it; null for a segment that was created after the checkpoint
-     * @param mayBeUnflushed whether the power may have failed before or during the first flush of this segment
-     * @return null if the header is not on disk, because the file was created just before a crash. Nothing in it was flushed then
+     * @return null if the header is not on disk, because the power failed before the first flush of the file. If the header is damaged instead, the caller misses
+     *     the frames that it needs
      */
     static @Nullable Segment open(
-            Path directory,
-            LogIdentity identity,
-            SegmentName name,
-            @Nullable SegmentState state,
-            boolean mayBeUnflushed,
-            Access access)
+            Path directory, LogIdentity identity, SegmentName name, @Nullable SegmentState state, Access access)
             throws IOException {
         Path file = name.in(directory, DATA_SUFFIX);
         Path indexFile = name.in(directory, INDEX_SUFFIX);
@@ -112,7 +107,7 @@ final class Segment implements Closeable {
             ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
             GrowingFile.readFully(channel, header, 0, file);
             header.flip();
-            if (state == null && mayBeUnflushed && !SegmentHeader.isIntact(header)) {
+            if (state == null && !SegmentHeader.isIntact(header)) {
                 return null;
             }
             long firstIndex = SegmentHeader.decode(header, identity, file).firstIndex();

@@ -175,6 +175,21 @@ class OldFilesTest {
     }
 
     @Test
+    void shouldKnowWhichEntriesLackTheirPayloadAfterARewrite() throws IOException {
+        write(B, "whole");
+        journal.group(B).appendWithoutPayload(journal.group(B).termAt(1), ByteBuffer.allocate(1));
+        write(B, "whole");
+        writeWithCheckpoint(A, SECRET);
+
+        pass(RETENTION_SECONDS);
+
+        assertThat(filesWith(SECRET)).isEmpty();
+        restart();
+        assertThat(journal.group(B).lacksPayload(1)).isFalse();
+        assertThat(journal.group(B).lastWithoutPayload(0)).isEqualTo(2);
+    }
+
+    @Test
     void shouldEraseTheEntriesOfAReplicaThatStaysClosedAfterARestart() throws IOException {
         write(A, SECRET);
         journal.group(A).closed(1);

@@ -157,7 +157,7 @@ final class LocalLog {
     // ---- what is on disk
 
     Written written() {
-        return new Written(last(), truncations);
+        return new Written(entries.lastWritten(), truncations);
     }
 
     /** Everything that was written then is on disk. Returns whether more entries are than before. */
@@ -175,8 +175,9 @@ final class LocalLog {
         return rules.acknowledged(last(), flushed);
     }
 
-    /** Describes this follower's log to the leader. */
+    /** Describes this follower's log to the leader, which relies on what matches even after a crash of this member. */
     Message.Appended appended(long term) {
-        return new Message.Appended(term, matched, rules.acknowledged(matched, flushed), commit);
+        long kept = Math.min(matched, Math.max(flushed, entries.lastWritten()));
+        return new Message.Appended(term, kept, rules.acknowledged(kept, flushed), commit);
     }
 }

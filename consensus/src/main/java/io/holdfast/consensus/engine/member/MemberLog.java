@@ -5,8 +5,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log and the vote of one member. A change is visible at once. It is on disk later, but never before an earlier change. After a crash,
- * some of the last changes may be missing.
+ * The log and the vote of one member. A change is visible at once. It is on disk later, but never before an earlier change, except that
+ * the entries after {@link #lastWritten} may reach the disk after later votes. After a crash, some of the last changes may be missing.
  */
 public interface MemberLog {
     /** The entries after this index are here. Its term is known, too. Entries before it may be dropped at any time if a checkpoint has them. */
@@ -15,11 +15,14 @@ public interface MemberLog {
     /** Index of the last entry; {@link #start} if there is none. */
     long last();
 
+    /** The last entry that is on disk after the next flush. The entries after it wait for something else first. */
+    long lastWritten();
+
     /** @param index from {@link #start} to {@link #last} */
     long termAt(long index);
 
     /**
-     * Reads entries in order: at least one, and no more than some size.
+     * Reads entries in order: no more than some size, and at least one unless the call finds that {@link #start} has passed it.
      *
      * @param from after {@link #start}, at most {@link #last}
      */

@@ -24,6 +24,7 @@ class MemberSimulationTest {
         long replacements = 0;
         for (long seed = SEED; seed < SEED + SEEDS; seed++) {
             World world = new World(seed, new Rules(), true);
+            world.holdsEntries = seed % 2 == 0;
             try {
                 world.run(60_000);
                 world.heal();

@@ -20,6 +20,9 @@ final class SimulatedNode implements MemberLog, MemberOutput {
     private final List<Consumer<SimulatedDisk>> unflushed = new ArrayList<>();
     private List<Runnable> afterFlush = new ArrayList<>();
     private boolean isFlushing;
+    /** So many of the last entries are only in memory, and no flush includes them. */
+    private int held;
+
     private Member member;
     private int life;
     /** Number of replicas that the node had before this one. */
@@ -85,6 +88,7 @@ final class SimulatedNode implements MemberLog, MemberOutput {
         int kept = world.random.nextInt(unflushed.size() + 1);
         unflushed.subList(0, kept).forEach(write -> write.accept(disk));
         unflushed.clear();
+        held = 0;
         afterFlush.clear();
         isFlushing = false;
         member = null;
@@ -154,6 +158,11 @@ final class SimulatedNode implements MemberLog, MemberOutput {
     }
 
     @Override
+    public long lastWritten() {
+        return last() - held;
+    }
+
+    @Override
     public long termAt(long index) {
         return memory.termAt(index);
     }
@@ -179,18 +188,40 @@ final class SimulatedNode implements MemberLog, MemberOutput {
         if (entry.index() != last() + 1) {
             throw new Invariants.Violation(name + " appends " + entry.index() + " after " + last());
         }
-        write(to -> to.append(entry));
+        if (held > 0 || world.holdsEntry()) {
+            memory.append(entry);
+            held++;
+            later(world.flushDelay(), this::writeHeld);
+        } else {
+            write(to -> to.append(entry));
+        }
         world.invariants.appended(this, entry.index());
+    }
+
+    private void writeHeld() {
+        if (held > 0) {
+            Entry entry = memory.get(lastWritten() + 1);
+            held--;
+            unflushed.add(to -> to.append(entry));
+            flush();
+        }
     }
 
     @Override
     public void truncate(long from) {
-        write(to -> to.truncate(from));
+        if (from > lastWritten()) {
+            held -= (int) (last() - from + 1);
+            memory.truncate(from);
+        } else {
+            held = 0;
+            write(to -> to.truncate(from));
+        }
     }
 
     @Override
     public void reset(long index, long term) {
         long hash = checkpointHash;
+        held = 0;
         write(to -> to.reset(index, term, hash));
     }
 
@@ -224,7 +255,7 @@ final class SimulatedNode implements MemberLog, MemberOutput {
 
     /** Drops entries that the checkpoint has. */
     void dropEntries() {
-        long to = checkpoint.index() - world.random.nextInt(5);
+        long to = Math.min(lastWritten(), checkpoint.index() - world.random.nextInt(5));
         if (to > memory.start) {
             write(log -> log.dropTo(to));
         }

@@ -38,6 +38,9 @@ class World {
     private long eventNumber;
     private long proposals;
     long now = 10_000;
+    /** Whether some entries wait before they are written, as large ones do. */
+    boolean holdsEntries;
+
     long readsAnswered;
     /** Inputs of all members. */
     long steps;
@@ -72,6 +75,10 @@ class World {
 
     int entriesPerMessage() {
         return 1 + random.nextInt(4);
+    }
+
+    boolean holdsEntry() {
+        return holdsEntries && random.nextInt(4) == 0;
     }
 
     long flushDelay() {
