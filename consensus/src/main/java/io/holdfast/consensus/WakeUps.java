@@ -15,7 +15,7 @@ public final class WakeUps {
 
     private WakeUps() {}
 
-    /** Runs the work, and then each wake-up that it has asked for, even if it fails. The work must not block. Calls may be nested. */
+    /** Runs the work, and then each wake-up that it has asked for, even if it fails. The work must not wait for a thread that it wakes. Calls may be nested. */
     public static void together(Runnable work) {
         WakeUps own = OF_THREAD.get();
         if (own.isCollecting) {

@@ -209,6 +209,11 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
     // ---- for the entries
 
     @Override
+    public synchronized boolean hasRequests() {
+        return !waiting.isEmpty();
+    }
+
+    @Override
     public boolean awaitsAppends() {
         return decider.awaitsAppends();
     }

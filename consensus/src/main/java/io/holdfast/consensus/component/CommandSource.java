@@ -13,6 +13,9 @@ public interface CommandSource {
     @Nullable
     Proposal next(boolean mayBlock);
 
+    /** Whether requests wait for a command. Returns at once. */
+    boolean hasRequests();
+
     /** Whether a caller waits for records that are being appended. Returns at once. */
     boolean awaitsAppends();
 

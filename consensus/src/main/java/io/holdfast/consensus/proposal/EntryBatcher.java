@@ -109,14 +109,28 @@ public final class EntryBatcher implements EntryProposer {
             if (!result.isCompletedExceptionally()) {
                 proposeAppends();
             }
-        } catch (RejectedExecutionException e) { // the caller must not take its bytes back while they wait
-            refuseWaiting(Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try another node: this one stops"));
+        } catch (RuntimeException | Error e) { // the caller must not take its bytes back while they wait
+            failWaiting(explained(e));
         }
         return result;
     }
 
-    /** Whether an append only queues its entry for another thread. Otherwise the caller may have to write it. */
+    private static Throwable explained(Throwable failure) {
+        return failure instanceof RejectedExecutionException
+                ? Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try another node: this one stops")
+                : failure;
+    }
+
+    /**
+     * Whether an append only queues its entry for another thread. Otherwise the caller may have to write it, or to decide a command for it.
+     * A decision waits for the entry that is being applied.
+     */
     public boolean onlyQueues() {
+        for (CommandSource source : sources) {
+            if (source.hasRequests() || source.awaitsAppends()) {
+                return false;
+            }
+        }
         return encoder.keepsAll();
     }
 
@@ -152,12 +166,16 @@ public final class EntryBatcher implements EntryProposer {
 
     /** Refuses the waiting appends. None of them was proposed. */
     public void refuseWaiting(Refusal refusal) {
+        failWaiting(refusal);
+    }
+
+    private void failWaiting(Throwable failure) {
         List<Pending> all;
         synchronized (this) {
             all = appends.take(Integer.MAX_VALUE);
             passedOver = false;
         }
-        appends.complete(all, null, refusal);
+        appends.complete(all, null, failure);
     }
 
     @Override
@@ -191,8 +209,8 @@ public final class EntryBatcher implements EntryProposer {
                 entriesInFlight++;
                 batches = takeAppends(entryBytesMax);
             }
-            List<Proposal> commands = areSmall(batches) ? nextCommands(false) : List.of();
-            CompletableFuture<PartitionReply> reply = propose(batches, commands);
+            List<Proposal> commands = new ArrayList<>();
+            CompletableFuture<PartitionReply> reply = propose(batches, commands, areSmall(batches));
             if (reply.isDone()) {
                 // Refused at once. The loop continues with the next entry, because recursion could overflow the stack.
                 reply.whenComplete((answer, failure) -> finish(batches, commands, answer, failure));
@@ -264,7 +282,8 @@ public final class EntryBatcher implements EntryProposer {
 
     @Override
     public void proposeCommands() {
-        List<Proposal> commands = nextCommands(true);
+        List<Proposal> commands = new ArrayList<>();
+        addNextCommands(commands, true);
         if (!commands.isEmpty()) {
             propose(commands);
         }
@@ -286,8 +305,7 @@ public final class EntryBatcher implements EntryProposer {
         return result;
     }
 
-    private List<Proposal> nextCommands(boolean mayBlock) {
-        List<Proposal> commands = new ArrayList<>();
+    private void addNextCommands(List<Proposal> commands, boolean mayBlock) {
         for (CommandSource source : sources) {
             Proposal next = source.next(mayBlock);
             if (next != null) {
@@ -297,7 +315,6 @@ public final class EntryBatcher implements EntryProposer {
                 }
             }
         }
-        return commands;
     }
 
     /**
@@ -316,7 +333,7 @@ public final class EntryBatcher implements EntryProposer {
             proposing |= shares;
             batches = shares ? takeAppends(room) : List.of();
         }
-        propose(batches, commands).whenComplete((reply, failure) -> finish(batches, commands, reply, failure));
+        propose(batches, commands, false).whenComplete((reply, failure) -> finish(batches, commands, reply, failure));
         if (batches.isEmpty()) {
             proposeAppends();
         }
@@ -324,8 +341,12 @@ public final class EntryBatcher implements EntryProposer {
 
     // ---- entries
 
-    private CompletableFuture<PartitionReply> propose(List<Pending> batches, List<Proposal> commands) {
+    /** @param addsCommands whether to add the commands that are ready to the list */
+    private CompletableFuture<PartitionReply> propose(List<Pending> batches, List<Proposal> commands, boolean addsCommands) {
         try {
+            if (addsCommands) {
+                addNextCommands(commands, false);
+            }
             List<BatchAppend> appends = new ArrayList<>(batches.size());
             for (Pending batch : batches) {
                 appends.add(batch.append());
@@ -333,7 +354,7 @@ public final class EntryBatcher implements EntryProposer {
             return raft.propose(encoder.encode(appends, commands));
         } catch (RuntimeException | Error e) {
             // The callers must receive the failure, also if threads or memory are short.
-            return CompletableFuture.failedFuture(e);
+            return CompletableFuture.failedFuture(explained(e));
         } finally {
             if (!batches.isEmpty()) {
                 synchronized (this) {

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +51,7 @@ class EntryBatcherTest {
                 replies.add(new CompletableFuture<>());
                 return replies.get(replies.size() - 1);
             },
-            new EntryPacing(() -> 8, sharedEntries, () -> now, (task, delay) -> timed.add(task)),
+            new EntryPacing(() -> 8, sharedEntries, () -> now, (task, delay) -> schedule(task)),
             1 << 20,
             budget,
             new ByteBudget(1 << 20),
@@ -61,6 +62,13 @@ class EntryBatcherTest {
         batcher.register(commands);
     }
 
+    private void schedule(Runnable task) {
+        if (hasNoThreads) {
+            throw new IllegalStateException("the timer has no thread");
+        }
+        timed.add(task);
+    }
+
     /** A component with a command that a test may set. */
     private static final class Commands implements CommandSource {
         final List<Object> outcomes = new ArrayList<>();
@@ -69,9 +77,13 @@ class EntryBatcherTest {
         ByteString next;
 
         boolean awaitsAppends;
+        boolean isStopped;
 
         @Override
         public @Nullable Proposal next(boolean mayBlock) {
+            if (isStopped) {
+                throw new RejectedExecutionException();
+            }
             ByteString command = next;
             next = null;
             return command == null
@@ -79,6 +91,11 @@ class EntryBatcherTest {
                     : new Proposal(
                             ComponentCommand.newBuilder().setCommand(command).build(),
                             (reply, failure) -> outcomes.add(reply == null ? failure : reply));
+        }
+
+        @Override
+        public boolean hasRequests() {
+            return next != null;
         }
 
         @Override
@@ -176,6 +193,42 @@ class EntryBatcherTest {
         hasNoThreads = false;
         batcher.append(batch(0));
         assertThat(proposed).hasSize(1);
+    }
+
+    @Test
+    void shouldAnswerAppendsAndContinueIfAComponentFails() {
+        batcher.release();
+        commands.isStopped = true;
+
+        assertThat(batcher.append(batch(0))).isCompletedExceptionally();
+
+        commands.isStopped = false;
+        batcher.append(batch(0));
+        assertThat(batchesPerEntry()).containsExactly(1);
+    }
+
+    @Test
+    void shouldKeepNoBatchWhoseCallerGotAFailure() {
+        commanded();
+        hasNoThreads = true;
+
+        assertThat(batcher.append(batch(0))).isCompletedExceptionally();
+
+        assertThat(batcher.isIdle()).isTrue();
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    void shouldNotOnlyQueueAnAppendThatDecidesACommand() {
+        batcher.changeEngine(EntryPacing.unlimited((task, delay) -> schedule(task)), true);
+        assertThat(batcher.onlyQueues()).isTrue();
+
+        commands.awaitsAppends = true;
+        assertThat(batcher.onlyQueues()).isFalse();
+
+        commands.awaitsAppends = false;
+        commands.next = COMMAND;
+        assertThat(batcher.onlyQueues()).isFalse();
     }
 
     @Test
