@@ -342,7 +342,8 @@ public final class EntryBatcher implements EntryProposer {
     // ---- entries
 
     /** @param addsCommands whether to add the commands that are ready to the list */
-    private CompletableFuture<PartitionReply> propose(List<Pending> batches, List<Proposal> commands, boolean addsCommands) {
+    private CompletableFuture<PartitionReply> propose(
+            List<Pending> batches, List<Proposal> commands, boolean addsCommands) {
         try {
             if (addsCommands) {
                 addNextCommands(commands, false);

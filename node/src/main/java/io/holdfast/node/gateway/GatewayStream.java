@@ -126,10 +126,6 @@ public final class GatewayStream<Q, R> {
         }
     }
 
-    public boolean hasEnded() {
-        return hasEnded.get();
-    }
-
     /** The gateway, as the operation sees it. */
     private final class Client implements ResponseStream<R> {
         @Override

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
@@ -131,11 +132,15 @@ public final class BatchWriter {
         }
         return (partition, batch) -> {
             PartitionReplica replica = replica(topic, partition);
-            return replica != null
-                    && replica.writes().appendsWithoutBlocking()
-                    && batch.remaining() <= QUICK_BYTES_MAX
-                    && RecordBatch.isOneUncompressed(batch);
+            return replica != null && replica.writes().appendsWithoutBlocking() && isQuick(batch);
         };
+    }
+
+    /** A named producer needs a permission of its own, which the caller may lack. */
+    static boolean isQuick(ByteBuffer batch) {
+        return batch.remaining() <= QUICK_BYTES_MAX
+                && RecordBatch.isOneUncompressed(batch)
+                && new RecordBatch(batch).producerId() < ProducerIdSpace.NAMED_FROM;
     }
 
     private @Nullable PartitionReplica replica(TopicRow topic, int partition) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import com.google.common.base.Suppliers;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.GatewayContext;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -78,6 +80,8 @@ public final class KafkaProduce {
         return production.result();
     }
 
+    private record Target(BatchWriter.Topic topic, PipelinedBatches.Topic ofRuns) {}
+
     /** One request. */
     private final class Production {
         private final RequestContext context;
@@ -106,24 +110,25 @@ public final class KafkaProduce {
         private void begin(TopicProduceData data) {
             TopicProduceResponse answers = new TopicProduceResponse().setName(data.name());
             response.responses().add(answers);
-            BatchWriter.Topic topic = writer.topic(context, data.name());
-            PipelinedBatches.Topic ofRuns = PipelinedBatches.Topic.of(data.name(), topic.hasOneReplica());
+            // A refused topic is a line in the audit log, so only a batch may look it up.
+            Supplier<Target> target = Suppliers.memoize(() -> target(data.name()));
             for (PartitionProduceData partition : data.partitionData()) {
                 PartitionProduceResponse answer = new PartitionProduceResponse()
                         .setIndex(partition.index())
                         .setBaseOffset(-1);
                 answers.partitionResponses().add(answer);
                 if (partition.records() instanceof MemoryRecords records) {
-                    store(topic, ofRuns, records.buffer(), answer);
+                    store(target, records.buffer(), answer);
                 }
             }
         }
 
-        private void store(
-                BatchWriter.Topic topic,
-                PipelinedBatches.Topic ofRuns,
-                ByteBuffer all,
-                PartitionProduceResponse answer) {
+        private Target target(String name) {
+            BatchWriter.Topic topic = writer.topic(context, name);
+            return new Target(topic, PipelinedBatches.Topic.of(name, topic.hasOneReplica()));
+        }
+
+        private void store(Supplier<Target> target, ByteBuffer all, PartitionProduceResponse answer) {
             CompletableFuture<?> before = null;
             while (all.hasRemaining() && batches.size() < BATCHES_MAX) {
                 int size = RecordBatch.sizeAt(all);
@@ -131,7 +136,7 @@ public final class KafkaProduce {
                 int taken = size < RecordBatch.HEADER_BYTES || size > all.remaining() ? all.remaining() : size;
                 ByteBuffer batch = all.slice(all.position(), taken);
                 all.position(all.position() + taken);
-                CompletableFuture<Outcome> outcome = send(topic, ofRuns, answer.index(), batch);
+                CompletableFuture<Outcome> outcome = send(target.get(), answer.index(), batch);
                 before = before == null
                         ? outcome.thenAccept(own -> add(answer, batch, own))
                         : outcome.thenAcceptBoth(before, (own, earlier) -> add(answer, batch, own));
@@ -148,8 +153,8 @@ public final class KafkaProduce {
             }
         }
 
-        private CompletableFuture<Outcome> send(
-                BatchWriter.Topic topic, PipelinedBatches.Topic ofRuns, int partition, ByteBuffer bytes) {
+        private CompletableFuture<Outcome> send(Target target, int partition, ByteBuffer bytes) {
+            BatchWriter.Topic topic = target.topic;
             RecordBatch batch = new RecordBatch(bytes);
             Sequence sequence = bytes.remaining() < RecordBatch.HEADER_BYTES
                     ? null
@@ -161,7 +166,7 @@ public final class KafkaProduce {
             TransactionRef transaction =
                     id == null ? null : call.transaction(id, sequence.getProducerId(), (short) sequence.getEpoch());
             return pipelined.send(
-                    ofRuns,
+                    target.ofRuns,
                     partition,
                     sequence,
                     batch.recordCount(),
