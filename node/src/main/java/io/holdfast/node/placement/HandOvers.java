@@ -175,7 +175,7 @@ public final class HandOvers {
 
     /** Removes the members that are sealed from the list. Returns whether none is left. */
     private boolean sealOthers(List<Peer> open, GroupId group, long handOver, EntryId end, long deadline)
-            throws InterruptedException, ExecutionException {
+            throws IOException, InterruptedException, ExecutionException {
         SealReplicaRequest request = SealReplicaRequest.newBuilder()
                 .setGroupId(ByteString.copyFrom(group.bytes()))
                 .setHandOver(handOver)
@@ -191,6 +191,9 @@ public final class HandOvers {
                                     && answer.getIncarnation().equals(member.incarnation())));
         }
         for (Map.Entry<Peer, CompletableFuture<Boolean>> answer : answers.entrySet()) {
+            while (!answer.getValue().isDone()) { // the pause ends as soon as the hand-over is cancelled
+                waitBriefly(deadline, group, handOver, "member " + answer.getKey().name() + " does not answer");
+            }
             if (answer.getValue().get()) {
                 open.remove(answer.getKey());
             }

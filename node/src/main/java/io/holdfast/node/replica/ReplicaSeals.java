@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaSeals {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSeals.class);
+    private static final String FAILED = "it cannot change its engine: ";
 
     private final LocalReplicas replicas;
     private final GroupHosts hosts;
@@ -117,28 +118,40 @@ public final class ReplicaSeals {
             if (partition == null || !isDecided(image, group, handOver)) {
                 return;
             }
-            ReplicaRow row = row(group);
-            PartitionEngine engine = Engines.of(partition, state.formedWith());
-            if (partition.getEngineSince() > handOver) {
-                partitions.move(replica, hosts.use(group, engine));
-                hosts.deleteOutside(group, engine);
-                row = hosts.withEngine(row, engine).toBuilder()
-                        .clearPeers()
-                        .addAllPeers(row.getHibernation().getMembersList())
-                        .build();
-                LOG.info(
-                        "{} continues on the engine {} after entry {}",
-                        group,
-                        Engines.name(engine),
-                        replica.group().logEnd());
+            try {
+                unseal(replica, Engines.of(partition, state.formedWith()), partition.getEngineSince() > handOver);
+            } catch (IOException | RuntimeException e) { // if this lasts, the cluster replaces the replica
+                state.damaged().add(group, FAILED + e.getMessage());
+                throw e;
             }
-            // Not hibernated: leases, transactions and members of consumer groups need a leader, also after a crash.
-            identity.storeReplica(
-                    group, row.toBuilder().clearSealedFor().clearHibernation().build());
-            hosts.moved(group, engine);
+            if (state.damaged().here().getOrDefault(group, "").startsWith(FAILED)) {
+                state.damaged().remove(group);
+            }
             replicas.seals().remove(group);
             replicas.reopen(replica);
         }
+    }
+
+    private void unseal(PartitionReplica replica, PartitionEngine engine, boolean hasMoved) throws IOException {
+        GroupId group = replica.group().group();
+        ReplicaRow row = row(group);
+        if (hasMoved) {
+            partitions.move(replica, hosts.use(group, engine));
+            hosts.deleteOutside(group, engine);
+            row = hosts.withEngine(row, engine).toBuilder()
+                    .clearPeers()
+                    .addAllPeers(row.getHibernation().getMembersList())
+                    .build();
+            LOG.info(
+                    "{} continues on the engine {} after entry {}",
+                    group,
+                    Engines.name(engine),
+                    replica.group().logEnd());
+        }
+        // Not hibernated: leases, transactions and members of consumer groups need a leader, also after a crash.
+        identity.storeReplica(
+                group, row.toBuilder().clearSealedFor().clearHibernation().build());
+        hosts.moved(group, engine);
     }
 
     private ReplicaRow row(GroupId group) throws IOException {
