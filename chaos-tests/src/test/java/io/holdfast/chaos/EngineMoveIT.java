@@ -5,7 +5,15 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Engine;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.QueueLeases;
+import io.holdfast.client.RecordExplanation;
+import io.holdfast.client.RecordPhase;
+import io.holdfast.client.TopicPartition;
 import java.io.File;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,9 +32,21 @@ class EngineMoveIT extends SharedCluster {
     }
 
     @Test
-    void shouldLoseAndDoubleNothingInBothDirections() throws Exception {
+    void shouldLoseAndDoubleNothingInBothDirectionsWhenAllNodesAreKilled() throws Exception {
         client.topics().create(TOPIC, PARTITIONS, 3);
         client.topics().create("never-written", 1, 1);
+        client.topics().create("jobs", 1, 3);
+        client.queueGroups()
+                .create("jobs", "workers", QueueGroupConfig.builder().build());
+        try (Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of("jobs", null, new byte[1])).join();
+        }
+        QueueLeases leases = client.queueLeases("jobs", "workers", "worker");
+        await(
+                "the job is leased",
+                PATIENCE,
+                () -> !leases.poll(1, Duration.ofSeconds(1), Duration.ofHours(1))
+                        .isEmpty());
         try (KeyedLoad load = new KeyedLoad(client, TOPIC, 4 * PARTITIONS, 200, 200)) {
             load.awaitProgress(200, PATIENCE);
 
@@ -34,6 +54,9 @@ class EngineMoveIT extends SharedCluster {
             awaitFilesOf(Engine.SHARED);
             load.awaitProgress(200, PATIENCE);
             client.cluster().forceEngine(Engine.RATIS);
+            await("a partition has moved back", PATIENCE, () -> files(1, "raft") > 2);
+            NODES.forEach(node -> cluster.node(node).kill());
+            cluster.startAll();
             awaitFilesOf(Engine.RATIS);
             load.awaitProgress(200, PATIENCE);
             load.finish();
@@ -42,6 +65,9 @@ class EngineMoveIT extends SharedCluster {
             assertThat(LogChecker.check(cluster, client, load, TOPIC, PARTITIONS))
                     .isEmpty();
         }
+        RecordExplanation explained = client.queueGroups().explain(TopicPartition.of("jobs", 0), 0, "workers");
+        assertThat(explained.phase()).isEqualTo(RecordPhase.LEASED);
+        assertThat(explained.deliveryCount()).isEqualTo(1);
     }
 
     /** Waits until the nodes have no files of the other engine. */

@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
+import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +62,11 @@ class FixtureWriterTest {
         }
     }
 
+    @Test
+    void writeMoved() throws Exception {
+        write("ratis", "moved");
+    }
+
     private void write(String engine, String end) throws Exception {
         String name = engine + "-" + end;
         LocalCluster cluster =
@@ -72,11 +78,17 @@ class FixtureWriterTest {
             cluster.start(PATIENCE);
             try (HoldfastClient client = HoldfastClient.connect(node.address())) {
                 int level = client.cluster().describe().featureLevel();
+                if (end.equals("moved") && level < 2) {
+                    return;
+                }
                 StoredState state = new StoredState(level, client, node.host() + ":9092");
                 state.write();
                 Path fixtures = Files.createDirectories(Path.of("src/test/resources/level-" + level));
                 if (name.equals("ratis-stopped")) {
                     zip(backUp(node), fixtures.resolve("backup.zip"));
+                }
+                if (end.equals("moved")) {
+                    state.moveTo(Engine.SHARED);
                 }
                 if (level >= 2) {
                     state.transactions().assertOpen();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Engine;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens what each feature level has written: see {@link FixtureWriterTest}. A level without fixtures fails. */
 class FixturesTest {
@@ -100,6 +102,47 @@ class FixturesTest {
 
         assertThat(StoredLargeEntries.isInJournal(data, StoredLargeEntries.LARGE))
                 .isTrue();
+    }
+
+    /** The cluster was formed with Ratis, and has moved to the shared engine. */
+    @Test
+    void shouldOpenAMovedDirectoryWithTheOldSettingAndMoveItBackWhole() throws Exception {
+        Path data = unzip(2, "ratis-moved");
+
+        try (Node node = OneNode.start(data, host, KAFKA, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredState state = new StoredState(2, client, host + ":9092");
+            assertThat(client.cluster().engine().engine()).isEqualTo(Engine.SHARED);
+
+            state.moveTo(Engine.RATIS);
+
+            state.assertRecordsAndGroups();
+            state.assertLeasesAndUsers();
+            state.transactions().assertOpenOneEnds();
+            state.transactions().assertNextOneCommits();
+            String backup = folder.resolve("backup").toString();
+            CommandRun.output("backup", "create", backup, "-a", node.address());
+            CommandRun.output("backup", "verify", backup);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldMoveTheFilesOfLevel1AfterAnUpgrade(String engine) throws Exception {
+        Path data = unzip(1, engine + "-killed");
+        Engine other = engine.equals("ratis") ? Engine.SHARED : Engine.RATIS;
+
+        try (Node node = OneNode.start(data, host, KAFKA, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredState state = new StoredState(1, client, host + ":9092");
+            assertThatThrownBy(() -> state.moveTo(other)).hasMessageContaining("needs feature level 2");
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
+
+            state.moveTo(other);
+
+            state.assertRecordsAndGroups();
+            state.assertLeasesAndUsers();
+        }
     }
 
     @ParameterizedTest

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.Engine;
+import io.holdfast.client.EngineStatus;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.Permission;
@@ -143,6 +145,23 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         QueueLeases leases = client.queueLeases("parcels", "europe", "worker");
         leases.settle(leases.poll(1, Duration.ofSeconds(20), LONG).get(0), Settlement.Outcome.ACCEPT, null, "");
         client.security().grant(List.of(ON_SUBJECTS));
+    }
+
+    /** Returns when the only node runs all partitions on this engine. */
+    void moveTo(Engine engine) throws InterruptedException {
+        client.cluster().forceEngine(engine);
+        while (!hasArrived(client.cluster().engine(), engine)) {
+            Thread.sleep(50);
+        }
+    }
+
+    private static boolean hasArrived(EngineStatus status, Engine engine) {
+        return status.engine() == engine
+                && status.left() == 0
+                && !status.nodes().isEmpty()
+                && status.nodes().stream()
+                        .allMatch(
+                                node -> (engine == Engine.SHARED ? node.ratisReplicas() : node.sharedReplicas()) == 0);
     }
 
     StoredTransactions transactions() {

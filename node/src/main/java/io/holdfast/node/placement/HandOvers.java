@@ -192,7 +192,8 @@ public final class HandOvers {
         }
         for (Map.Entry<Peer, CompletableFuture<Boolean>> answer : answers.entrySet()) {
             while (!answer.getValue().isDone()) { // the pause ends as soon as the hand-over is cancelled
-                waitBriefly(deadline, group, handOver, "member " + answer.getKey().name() + " does not answer");
+                waitBriefly(
+                        deadline, group, handOver, "member " + answer.getKey().name() + " does not answer");
             }
             if (answer.getValue().get()) {
                 open.remove(answer.getKey());

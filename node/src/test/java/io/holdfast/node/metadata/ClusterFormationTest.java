@@ -193,6 +193,30 @@ class ClusterFormationTest {
         assertThat(run(PartitionEngine.PARTITION_ENGINE_SHARED)).isEqualTo(formed);
     }
 
+    @Test
+    void shouldStartWithEitherSettingAfterAChangeOfTheEngine() throws Exception {
+        String cluster = run(PartitionEngine.PARTITION_ENGINE_SHARED).getClusterId();
+
+        identity.storeChangeOfEngine();
+
+        assertThat(run(PartitionEngine.PARTITION_ENGINE_RATIS).getClusterId()).isEqualTo(cluster);
+        assertThat(run(PartitionEngine.PARTITION_ENGINE_SHARED).getClusterId()).isEqualTo(cluster);
+    }
+
+    @Test
+    void shouldJoinWithAnySettingAClusterThatHasChangedItsEngine() throws Exception {
+        HelloResponse.Builder member = answerOfMember(SELF).toBuilder();
+        member.getFormationBuilder()
+                .setPartitionEngine(PartitionEngine.PARTITION_ENGINE_SHARED)
+                .setHasChangedEngine(true);
+        answer = member.build();
+        Future<Outcome> outcome = start(ALONE, Duration.ofHours(1));
+
+        greetings.received(greeting().setClusterId("old").setToNodeId(1).build());
+
+        assertJoins(outcome);
+    }
+
     /** Clusters of earlier versions have no engine in their formation. */
     @Test
     void shouldTakeAClusterWithoutAnEngineForOneOnRatis() throws Exception {
