@@ -82,7 +82,8 @@ raft:
 
 partitions:
   # What replicates the partitions: ratis, a Raft log for each partition, or shared, one journal for all partitions of a node. shared is
-  # experimental: do not use it for data that you need. All nodes must have the same value, and it cannot change later.
+  # experimental: do not use it for data that you need. All nodes of a new cluster must have the same value. To change the engine
+  # of a running cluster, use holdfast cluster engine. After that, nodes ignore this setting.
   # With shared, hibernate-after and open-max have no effect.
   engine: ratis
   # For the shared engine: size of the entries that the journal keeps. A replica that is further behind copies a checkpoint. A restart

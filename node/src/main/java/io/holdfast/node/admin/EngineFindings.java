@@ -70,7 +70,7 @@ final class EngineFindings {
             return Optional.of(finding(
                     "node " + node.getNodeId() + " has " + node.getBusyReplicas()
                             + " busy partitions, but Ratis can keep only " + node.getOpenMax()
-                            + " open, and would refuse writes to the others",
+                            + " open, and would refuse to activate more",
                     "write to fewer partitions, add nodes, or raise partitions.open-max"));
         }
         if (target == PartitionEngine.PARTITION_ENGINE_SHARED && node.getDiskFreeBytes() < node.getJournalBytesMax()) {
@@ -93,7 +93,7 @@ final class EngineFindings {
             waits.add(finding(
                     "for a minute, the nodes have not handed over "
                             + partitions(begun.isEmpty() ? progress.remaining() : begun),
-                    "look for a replica that is behind with holdfast cluster status --replicas, and read the logs of the"
+                    "look for a replica that is behind, or a partition without a leader, with holdfast cluster status --replicas, and read the logs of the"
                             + " nodes; to turn round: holdfast cluster engine "
                             + Engines.name(other(progress.target()))));
         }
