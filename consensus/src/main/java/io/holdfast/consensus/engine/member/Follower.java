@@ -32,9 +32,9 @@ final class Follower {
         this.next = next;
     }
 
-    /** Asks the follower again if it lacks something and has made no progress since the previous call. */
+    /** Asks the follower again if it is absent or lacks something, and has made no progress since the previous call. */
     void retry(long last, long leadersCommit) {
-        boolean isComplete = !isProbing && flushed == last && commit == leadersCommit;
+        boolean isComplete = !isProbing && !isAbsent && flushed == last && commit == leadersCommit;
         long progress = matched + flushed + commit;
         isProbeDue |= !isComplete && progress == progressAtRetry;
         progressAtRetry = progress;
