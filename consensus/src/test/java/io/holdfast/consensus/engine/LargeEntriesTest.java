@@ -3,7 +3,13 @@ package io.holdfast.consensus.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.engine.member.Checkpoint;
 import io.holdfast.consensus.engine.member.Entry;
+import io.holdfast.consensus.engine.member.Member;
+import io.holdfast.consensus.engine.member.MemberOutput;
+import io.holdfast.consensus.engine.member.Members;
+import io.holdfast.consensus.engine.member.Message;
+import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.partition.BareMachine;
 import io.holdfast.consensus.raft.EmptyLog;
 import io.holdfast.consensus.raft.EntryId;
@@ -20,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -128,6 +135,79 @@ class LargeEntriesTest {
                     .isInstanceOf(IllegalStateException.class)
                     .hasCauseInstanceOf(DamagedLogException.class);
             assertThatThrownBy(() -> replica.losePower(new Random(1))).isInstanceOf(DamagedLogException.class);
+        }
+    }
+
+    /** The loop asks a stopped member for its last view. An exception there would stop the node. */
+    @Test
+    void shouldStopALeaderWhoseFollowersHaveCommittedWhatItStillHolds() throws Exception {
+        try (SteppedReplica replica = replica(4, 1 << 20)) {
+            Checkpoint first = new Checkpoint(0, 0, Members.of(List.of("a", "b", "c")));
+            Timing timing = new Timing(100, 200, 10, 1000);
+            Member leader = new Member("a", replica.entries, first, 0, null, new Unheard(), timing, new Random(1), 0);
+            leader.stand(0);
+            List.of("a", "b").forEach(voter -> leader.receive(voter, new Message.Vote(1, false, true), 0));
+            long large = leader.propose(BareMachine.append(LARGE));
+            List.of("b", "c").forEach(other -> leader.receive(other, new Message.Appended(1, large, large, 0), 0));
+            assertThat(leader.commit()).isEqualTo(large).isGreaterThan(replica.entries.lastWritten());
+
+            CompletableFuture<?> stopped = replica.entries.stop();
+
+            assertThat(leader.isReady()).isTrue();
+            assertThat(stopped).isNotDone();
+            replica.work();
+            assertThat(stopped).isCompleted();
+        }
+    }
+
+    /** Loses all messages. */
+    private static final class Unheard implements MemberOutput {
+        @Override
+        public void send(String to, Message message) {}
+
+        @Override
+        public void sendFlushed(String to, Message message) {}
+
+        @Override
+        public boolean accepts(String to) {
+            return false;
+        }
+
+        @Override
+        public long heardMs(String member) {
+            return 0;
+        }
+
+        @Override
+        public void committed(long index) {}
+
+        @Override
+        public void copyCheckpoint(String leader, long minIndex) {}
+
+        @Override
+        public void readable(long ticket, long index) {}
+    }
+
+    /** An entry that was replaced can return with a later leader. Its first frame is then in front of applied ones. */
+    @Test
+    void shouldKeepTheOrderOfRecordsWhoseEntriesWereReplacedAndHaveReturned() throws Exception {
+        try (SteppedReplica replica = replica(5, 1)) {
+            List<Entry> returning = List.of(append(1, "1" + LARGE), append(2, "2" + LARGE));
+            returning.forEach(replica.entries::append);
+            replica.settle();
+            replica.entries.truncate(1);
+            replica.entries.append(new Entry(1, 2, null, BareMachine.append(LARGE)));
+            replica.settle();
+            replica.entries.truncate(1);
+            returning.forEach(replica.entries::append);
+            replica.settle();
+            replica.applyTo(1);
+            replica.checkpoint();
+
+            replica.losePower(new Random(1));
+            replica.applyTo(2);
+
+            assertThat(replica.partition.values()).containsExactly("1" + LARGE, "2" + LARGE);
         }
     }
 

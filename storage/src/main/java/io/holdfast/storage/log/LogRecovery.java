@@ -73,8 +73,9 @@ final class LogRecovery {
         boolean done = false;
         try {
             openSegments();
+            long lastApplied = lastSegmentWithAppliedFrames();
             for (Segment segment : segments.values()) {
-                scan(segment);
+                scan(segment, needsFrames && segment.id() >= lastApplied);
             }
             missing.addAll(lostInTheMiddle());
             if (!missing.isEmpty()) {
@@ -181,13 +182,25 @@ final class LogRecovery {
         }
     }
 
-    private void scan(Segment segment) throws IOException {
+    /**
+     * Earlier segments have no frame that is still needed. They can have one with the same id, if an entry was replaced and has returned with a
+     * later leader. Its records would come before applied ones, where no reader finds them.
+     */
+    private long lastSegmentWithAppliedFrames() {
+        return checkpoint.segments().stream()
+                .filter(state -> state.appliedBytes() > Segment.HEADER_BYTES)
+                .mapToLong(SegmentState::id)
+                .max()
+                .orElse(-1);
+    }
+
+    private void scan(Segment segment, boolean mayHaveNeededFrames) throws IOException {
         long position = segment.appliedBytes();
         if (position == Segment.HEADER_BYTES) {
             unflushed.add(new Unflushed(segment, 0, position));
         }
         long end = position;
-        while (needsFrames) {
+        while (mayHaveNeededFrames) {
             FrameHeader header = segment.headerAt(position);
             long payloadAt = position + FrameHeader.BYTES;
             if (header == null || FrameHeader.crc(segment.read(payloadAt, header.length())) != header.payloadCrc()) {

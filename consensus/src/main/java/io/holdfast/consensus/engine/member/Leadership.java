@@ -22,6 +22,9 @@ final class Leadership {
     private final Timing timing;
     private final ReadConfirmations reads;
     private final Map<String, Follower> followers = new TreeMap<>();
+    /** Not looked up in the log: a replica that stops drops the entries that are only in memory, also committed ones. */
+    private boolean isReady;
+
     private long retryAt;
     /** Since when entries wait for a majority that is not there. */
     private long stuckSinceMs = Long.MAX_VALUE;
@@ -53,7 +56,7 @@ final class Leadership {
 
     /** Whether everything that earlier terms committed is known as committed here. */
     boolean isReady() {
-        return log.termAt(log.commit()) == term;
+        return isReady;
     }
 
     // ---- entries
@@ -143,6 +146,7 @@ final class Leadership {
         long index =
                 rules.majorityHas(members(), name -> name.equals(self) ? log.acknowledged() : followerOf(name).flushed);
         if (index > log.commit() && rules.isOfOwnTerm(log.termAt(index), term) && log.commitTo(index)) {
+            isReady = log.termAt(index) == term;
             out.committed(index);
         }
         changeMembers();
