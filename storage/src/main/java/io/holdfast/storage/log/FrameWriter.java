@@ -76,7 +76,10 @@ final class FrameWriter {
         }
     }
 
-    /** Writes a frame unless another thread has done so, and leaves it to the next flush. */
+    /**
+     * Writes a frame unless another thread has done so, and leaves it to the next flush. The payload is not kept in memory, because nothing
+     * limits how many frames wait to be applied.
+     */
     void writeOnce(FrameId id, ByteBuffer payload) throws IOException {
         flushes.checkUsable();
         synchronized (writing) {
@@ -85,7 +88,7 @@ final class FrameWriter {
             }
             Segment segment = segmentFor(id);
             long position = segment.write(FrameHeader.of(id, payload), payload, settings.buffers());
-            pending.add(new PendingFrame(id, segment, position, payload.remaining(), payload));
+            pending.add(new PendingFrame(id, segment, position, payload.remaining(), null));
             long bytes = FrameHeader.BYTES + payload.remaining();
             bytesWritten += bytes;
             flushes.leaveBehind(segment, bytes);

@@ -220,7 +220,7 @@ public final class PartitionLog implements Closeable {
         writer.flush();
     }
 
-    /** The payload of a Raft entry, which is in memory until the entry is applied; then null. */
+    /** The payload that {@link #write} or {@link #writeBehind} got, until its entry is applied; otherwise null. */
     public @Nullable ByteBuffer payloadInMemory(FrameId id) {
         return payloads.inMemory(id);
     }

@@ -131,6 +131,18 @@ class PartitionLogTest {
         assertThat(log.takesAtOnce(new FrameId(3, 1))).isTrue();
     }
 
+    /** A follower that catches up can receive entries much faster than it applies them. */
+    @Test
+    void shouldNotKeepPayloadsInMemoryThatAreWrittenAhead() throws Exception {
+        PartitionLog log = openWithWriteBack(new ArrayList<>());
+        FrameId id = new FrameId(1, 1);
+
+        log.writeAhead(id, Batches.of("one"));
+
+        assertThat(log.payloadInMemory(id)).isNull();
+        assertThat(log.readPayload(id)).isEqualTo(Batches.of("one"));
+    }
+
     private PartitionLog openWithWriteBack(List<Runnable> writeBacks) throws IOException {
         LogSettings settings = new LogSettings(64 << 20, new WriteBuffers(1), writeBacks::add);
         PartitionLog log = PartitionLog.open(directory, IDENTITY, settings, LogCheckpoint.EMPTY, ExpectedFrames.NONE);
