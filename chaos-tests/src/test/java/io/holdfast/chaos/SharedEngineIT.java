@@ -24,7 +24,8 @@ class SharedEngineIT extends SharedCluster {
 
     @BeforeAll
     static void start() throws Exception {
-        share(Stream.concat(Stream.of("partitions.engine: shared"), TestCluster.SMALL_LOGS.stream())
+        share(Stream.concat(
+                        Stream.of("partitions.engine: shared", "partitions.loops: 2"), TestCluster.SMALL_LOGS.stream())
                 .toList());
     }
 
@@ -44,7 +45,8 @@ class SharedEngineIT extends SharedCluster {
             assertThat(LogChecker.check(cluster, client, load, TOPIC, PARTITIONS))
                     .isEmpty();
         }
-        assertThat(cluster.dataDirectory(1).resolve("journal")).isNotEmptyDirectory();
+        assertThat(cluster.dataDirectory(1).resolve("journal")).isDirectoryContaining("glob:**.journal");
+        assertThat(cluster.dataDirectory(1).resolve("journal/2")).isDirectoryContaining("glob:**.journal");
     }
 
     @Test
@@ -76,7 +78,7 @@ class SharedEngineIT extends SharedCluster {
     }
 
     private static void damageNewestFile(Path journal) {
-        try (Stream<Path> files = Files.list(journal)) {
+        try (Stream<Path> files = Files.walk(journal)) {
             Path newest = files.filter(file -> file.toString().endsWith(".journal"))
                     .max(Comparator.naturalOrder())
                     .orElseThrow();

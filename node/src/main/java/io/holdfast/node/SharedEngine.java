@@ -1,7 +1,9 @@
 package io.holdfast.node;
 
+import io.holdfast.consensus.engine.JournalFolders;
 import io.holdfast.consensus.engine.JournalHealth;
-import io.holdfast.consensus.engine.SharedHost;
+import io.holdfast.consensus.engine.LoopChoice;
+import io.holdfast.consensus.engine.SharedHosts;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -12,24 +14,19 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.replica.GroupHosts;
 import io.holdfast.storage.journal.JournalSettings;
-import io.holdfast.storage.log.DurableDirectory;
 import io.netty.channel.Channel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts and stops the engine that runs partitions in one loop, and owns the folder of its journal. It uses the port of Ratis. Any thread. */
+/** Starts and stops the engine that runs partitions in loops, and owns the folders of its journals. It uses the port of Ratis. Any thread. */
 final class SharedEngine implements GroupHosts.OnDemand, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedEngine.class);
 
@@ -37,11 +34,11 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
     private final ClusterState state;
     private final @Nullable TransportTls tls;
     private final Consumer<String> onFatal;
-    private final Path folder;
+    private final JournalFolders folders;
     /** Connections of other nodes. They are closed with the host, so that these nodes connect to the next one. */
     private final Set<Channel> accepted = ConcurrentHashMap.newKeySet();
 
-    private volatile @Nullable SharedHost running;
+    private volatile @Nullable SharedHosts running;
     private boolean isClosed;
 
     SharedEngine(
@@ -54,9 +51,9 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
         this.state = state;
         this.tls = tls;
         this.onFatal = onFatal;
-        this.folder = base.data.resolve(DataParts.JOURNAL);
+        this.folders = new JournalFolders(base.data.resolve(DataParts.JOURNAL));
         state.watch(this::passMetadata);
-        raft.serve(SharedHost.preamble(), this::accept);
+        raft.serve(SharedHosts.preamble(), this::accept);
     }
 
     @Override
@@ -65,10 +62,9 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
             throw new IOException("the node stops");
         }
         NodeConfig config = base.config;
-        SharedHost host = new SharedHost(
+        SharedHosts.Setup setup = new SharedHosts.Setup(
                 MetadataImage.peer(base.identity.self()),
                 state.clusterId(),
-                folder,
                 JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
                 Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
                 (channel, address, port) -> {
@@ -79,6 +75,9 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                 failure -> onFatal.accept("the journal of the partitions failed: " + failure.getMessage()
                         + ". It is unknown which data reached the disk, so this process stops. The other"
                         + " replicas have everything that was acknowledged"));
+        LoopChoice choice =
+                new LoopChoice(config.partitionLoops(), () -> state.image().supports(2));
+        SharedHosts host = new SharedHosts(setup, folders, choice);
         running = host;
         passMetadata();
         return host;
@@ -86,11 +85,11 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
 
     /** Empty while the engine does not run. */
     Optional<JournalHealth> journal() {
-        return Optional.ofNullable(running).map(SharedHost::journalHealth);
+        return Optional.ofNullable(running).map(SharedHosts::journalHealth);
     }
 
     private void passMetadata() {
-        SharedHost host = running;
+        SharedHosts host = running;
         if (host != null) {
             host.know(state.image().nodes().values().stream()
                     .map(MetadataImage::peer)
@@ -104,7 +103,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
     private void accept(Channel channel) {
         accepted.add(channel); // first, so that a host that stops meanwhile closes it
         channel.closeFuture().addListener(closed -> accepted.remove(channel));
-        SharedHost host = running;
+        SharedHosts host = running;
         if (host == null) {
             channel.close();
         } else {
@@ -115,24 +114,13 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
     @Override
     public synchronized void remove() throws IOException {
         stop();
-        if (isClosed || !Files.isDirectory(folder)) {
-            return;
-        }
-        List<Path> files;
-        try (Stream<Path> all = Files.list(folder)) { // the folder itself may be a mount point
-            files = all.filter(Files::isRegularFile).toList();
-        }
-        for (Path file : files) {
-            Files.delete(file);
-        }
-        if (!files.isEmpty()) {
-            DurableDirectory.force(folder);
+        if (!isClosed && folders.delete()) {
             LOG.info("deleted the journal, because no partition of this node runs on the shared engine");
         }
     }
 
     private void stop() throws IOException {
-        SharedHost host = running;
+        SharedHosts host = running;
         running = null;
         if (host != null) {
             try {

@@ -1,9 +1,7 @@
 package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.engine.MessageFormat.Addressed;
-import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.raft.ClusterIds;
-import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -20,6 +18,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection on which another node sends. The thread that accepted it checks the greeting, and the loop reads the rest. Each frame becomes
- * a task of the loop. The link stops reading while too many wait.
+ * A connection on which another node sends. The thread that accepted it checks the greeting. From the first message on, the loop of that
+ * message's group reads it. Each frame becomes a task of the loops that it concerns. The link stops reading while too many wait.
  */
 final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptedLink.class);
@@ -43,27 +43,29 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int PORT_MAX = 65_535;
 
     private final Peer self;
-    private final GroupLoop loop;
-    private final NodeLinks links;
+    private final String clusterId;
+    private final NodeLoops loops;
     private final AtomicLong waitingBytes = new AtomicLong();
     /** Name of the other node; empty until it has greeted. */
     private String from = "";
 
     private boolean isRefused;
+    private boolean hasMessages;
+    private boolean isOnLoop;
 
-    private AcceptedLink(Peer self, GroupLoop loop, NodeLinks links) {
+    private AcceptedLink(Peer self, String clusterId, NodeLoops loops) {
         this.self = self;
-        this.loop = loop;
-        this.links = links;
+        this.clusterId = clusterId;
+        this.loops = loops;
     }
 
     /** Continues a connection after its preamble. */
-    static void accept(Channel channel, Peer self, GroupLoop loop, NodeLinks links) {
+    static void accept(Channel channel, Peer self, String clusterId, NodeLoops loops) {
         channel.pipeline()
                 .addLast(new ReadTimeoutHandler(SILENCE_SECONDS_MAX))
                 .addLast(new LengthFieldBasedFrameDecoder(
                         Frames.BYTES_MAX, 0, Frames.LENGTH_BYTES, 0, Frames.LENGTH_BYTES))
-                .addLast(new AcceptedLink(self, loop, links));
+                .addLast(new AcceptedLink(self, clusterId, loops));
     }
 
     @Override
@@ -74,12 +76,10 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
         int kind = frame.readByte();
         if (from.isEmpty()) {
             greet(kind, frame.nioBuffer());
-            moveToLoop(context.channel());
         }
-        links.heard(from);
+        loops.nodes().heard(from);
         if (kind == Frames.LEADERSHIPS) {
-            Map<GroupId, Message.Leading> led = Frames.readLeaderships(frame.nioBuffer());
-            loop.execute(() -> loop.receiveLeaderships(from, led));
+            loops.receiveLeaderships(from, Frames.readLeaderships(frame.nioBuffer()));
             context.writeAndFlush(context.alloc().buffer(1).writeByte(0));
         } else if (kind == Frames.MESSAGES && frame.isReadable()) {
             receive(context.channel(), frame);
@@ -101,14 +101,14 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
             throw new IOException("the address of " + sender + " is not host:port");
         }
         String cluster = hello.hasRemaining() ? Frames.readText(hello) : "";
-        if (ClusterIds.differ(links.clusterId(), cluster)) {
-            throw new IOException(ClusterIds.refusal(links.clusterId(), cluster));
+        if (ClusterIds.differ(clusterId, cluster)) {
+            throw new IOException(ClusterIds.refusal(clusterId, cluster));
         }
-        links.know(List.of(Peer.of(sender, address)));
+        loops.nodes().know(List.of(Peer.of(sender, address)));
         from = sender;
     }
 
-    private void moveToLoop(Channel channel) {
+    private void moveTo(GroupLoop loop, Channel channel) {
         ChannelPipeline pipeline = channel.pipeline();
         // A frame stays in the buffers of its reads until its entries are copied.
         pipeline.get(LengthFieldBasedFrameDecoder.class).setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
@@ -116,7 +116,10 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
                 .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
                 .maxMessagesPerRead(READS_PER_TURN_MAX);
         pipeline.remove(ReadTimeoutHandler.class); // its timer belongs to this thread
-        links.sockets().adopt(channel, () -> pipeline.addFirst(new ReadTimeoutHandler(SILENCE_SECONDS_MAX)));
+        loop.links().sockets().adopt(channel, () -> {
+            isOnLoop = true;
+            pipeline.addFirst(new ReadTimeoutHandler(SILENCE_SECONDS_MAX));
+        });
     }
 
     private void receive(Channel channel, ByteBuf content) throws IOException {
@@ -125,16 +128,33 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
         while (content.isReadable()) {
             messages.add(MessageFormat.read(content));
         }
-        if (waitingBytes.addAndGet(bytes) > WAITING_BYTES_MAX) {
+        if (!hasMessages) {
+            hasMessages = true;
+            moveTo(loops.of(messages.get(0).group()), channel);
+        }
+        if (waitingBytes.addAndGet(bytes) > WAITING_BYTES_MAX && isOnLoop) {
             channel.config().setAutoRead(false);
         }
-        loop.execute(() -> {
-            messages.forEach(one -> loop.receive(from, one.group(), one.message()));
-            if (waitingBytes.addAndGet(-bytes) <= WAITING_BYTES_MAX / 2
-                    && !channel.config().isAutoRead()) {
-                channel.config().setAutoRead(true);
+        Map<GroupLoop, List<Addressed>> sorted = loops.sort(messages);
+        AtomicInteger loopsLeft = new AtomicInteger(sorted.size());
+        sorted.forEach((loop, its) -> loop.execute(() -> {
+            its.forEach(one -> loop.receive(from, one.group(), one.message()));
+            if (loopsLeft.decrementAndGet() == 0) {
+                received(channel, bytes);
             }
-        });
+        }));
+    }
+
+    /** Any loop. The task of the frame that stops the reading runs later, so the reading always continues. */
+    private void received(Channel channel, int bytes) {
+        if (waitingBytes.addAndGet(-bytes) <= WAITING_BYTES_MAX / 2
+                && !channel.config().isAutoRead()) {
+            try {
+                channel.config().setAutoRead(true);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("the loop that read from {} has ended", from);
+            }
+        }
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -35,11 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs all open replicas of a node. Each turn reads the links, runs the tasks that wait, applies small entries, sends one message to each other
- * node, and flushes the journal once. Answers that vouch for something on disk leave after the flush. What arrives during a flush is the next
- * turn, so turns grow with the load.
+ * The thread that runs the open replicas of one journal. Each turn reads the links, runs the tasks that wait, applies small entries, sends
+ * one message to each other node, and flushes the journal once. Answers that vouch for something on disk leave after the flush. What
+ * arrives during a flush is the next turn, so turns grow with the load.
  *
- * <p>{@link #execute} and {@link #call} are for any thread, everything else for the loop.
+ * <p>The first group of methods is for any thread, everything else for the loop.
  */
 final class GroupLoop implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLoop.class);
@@ -65,6 +66,7 @@ final class GroupLoop implements Closeable {
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final Runnable wakeUp;
     private final Map<GroupId, OpenGroup> groups = new HashMap<>();
+    private final Map<GroupId, GroupView> ledViews = new ConcurrentHashMap<>();
     private Map<GroupId, OpenGroup> touched = new LinkedHashMap<>();
     private List<Runnable> afterFlush = new ArrayList<>();
     /** Netty keeps buffers ready for a thread of this class. */
@@ -76,6 +78,7 @@ final class GroupLoop implements Closeable {
     private long tickAtMs;
     private boolean isTickQueued;
     private long upkeepAtMs;
+    private volatile long tickedAtMs = nowMs;
     private volatile boolean isClosed;
     private volatile boolean hasEnded;
     /** The replicas that were open when the loop ended. */
@@ -180,6 +183,25 @@ final class GroupLoop implements Closeable {
         }
     }
 
+    /** The replicas that lead, as of their last turn. */
+    Map<GroupId, GroupView> led() {
+        return ledViews;
+    }
+
+    /** Records the new view of a replica for {@link #led}. */
+    void viewed(GroupId id, GroupView view) {
+        if (view.isLeader()) {
+            ledViews.put(id, view);
+        } else {
+            ledViews.remove(id);
+        }
+    }
+
+    /** Whether the loop has been held up for an election timeout, for example by a flush. */
+    boolean isStalled() {
+        return System.nanoTime() / 1_000_000 - tickedAtMs > timing.electionMax();
+    }
+
     // ---- on the loop
 
     long nowMs() {
@@ -238,6 +260,9 @@ final class GroupLoop implements Closeable {
 
     /** Takes note of the groups that another node leads. The replicas that follow it in others look for a new leader. */
     void receiveLeaderships(String from, Map<GroupId, Message.Leading> led) {
+        if (hasEnded) { // the links are closed
+            return;
+        }
         led.forEach((id, leading) -> {
             if (!groups.containsKey(id)) {
                 links.to(from).put(id, new Message.Absent(leading.term()));
@@ -247,7 +272,7 @@ final class GroupLoop implements Closeable {
             Message.Leading leading = led.get(group.id());
             if (leading != null) {
                 receive(from, group.id(), leading);
-            } else if (from.equals(group.member().leader())) {
+            } else if (group.hasLongFollowed(from)) {
                 inside(group, () -> group.member().leaderGone(random.nextLong(timing.electionMin()), nowMs));
             }
         }
@@ -344,6 +369,7 @@ final class GroupLoop implements Closeable {
     }
 
     private void tick() {
+        tickedAtMs = nowMs;
         tickAtMs = nowMs + TICK_MS;
         if (tasks.isEmpty()) {
             tickGroups();

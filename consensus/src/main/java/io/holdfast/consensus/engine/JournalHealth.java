@@ -1,37 +1,49 @@
 package io.holdfast.consensus.engine;
 
 import io.holdfast.storage.journal.FileCheck;
-import io.holdfast.storage.journal.Journal;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
-/** The journal of a {@link SharedHost}, for the scrub and for metrics. Any thread but the loop; methods that can fail wait for the loop. */
+/** The journals of a node, for the scrub and for metrics. Any thread but the loops; methods that can fail wait for them. */
 public final class JournalHealth {
-    private final Journal journal;
-    private final GroupLoop loop;
+    private final List<SharedHost> hosts;
 
-    JournalHealth(Journal journal, GroupLoop loop) {
-        this.journal = journal;
-        this.loop = loop;
+    JournalHealth(List<SharedHost> hosts) {
+        this.hosts = hosts;
     }
 
-    /** The checks of all files. The caller runs them, so the loop reads nothing. */
+    /** The checks of all files. The caller runs them, so the loops read nothing. */
     public List<FileCheck> checks() throws IOException {
-        return loop.call(journal::checks);
+        List<FileCheck> all = new ArrayList<>();
+        for (SharedHost host : hosts) {
+            all.addAll(host.loop().call(host.journal()::checks));
+        }
+        return all;
     }
 
     /** Has the file of a failed check replaced. Returns false if it is not damaged, but has left the journal. */
     public boolean replace(FileCheck failed) throws IOException {
-        return loop.call(() -> journal.damaged(failed));
+        for (SharedHost host : hosts) {
+            if (host.loop().call(() -> host.journal().damaged(failed))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a start would not read the file any more. */
     public boolean isReplaced(FileCheck failed) throws IOException {
-        return loop.call(() -> !journal.has(failed)) && failed.isFileGone();
+        for (SharedHost host : hosts) {
+            if (host.loop().call(() -> host.journal().has(failed))) {
+                return false;
+            }
+        }
+        return failed.isFileGone();
     }
 
     /** Number of files in which a scrub or a read has found damage since the start. */
     public long damagedFiles() {
-        return journal.damagedFiles();
+        return hosts.stream().mapToLong(host -> host.journal().damagedFiles()).sum();
     }
 }

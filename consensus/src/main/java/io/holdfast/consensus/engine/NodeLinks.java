@@ -10,22 +10,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The connections of this node to others: one per node and direction, for all groups. Messages are lost while there is no connection.
- * The addresses and {@link #close} are for any thread, everything else for the loop.
+ * The connections of a loop to other nodes: one per node, for all its groups. Messages are lost while there is no connection.
+ * {@link #nodes} and {@link #close} are for any thread, everything else for the loop.
  */
 final class NodeLinks implements Closeable {
     private static final long UNUSED_MS_MAX = 10_000;
 
-    private final String clusterId;
+    private final KnownNodes nodes;
     private final LoopSockets sockets = new LoopSockets();
     private final LinkConnector connector;
     private final DirectCommands directCommands = new DirectCommands();
     private final Map<String, NodeLink> links = new ConcurrentHashMap<>();
-    private final Map<String, String> addresses = new ConcurrentHashMap<>();
-    private final Map<String, Long> heard = new ConcurrentHashMap<>();
 
-    NodeLinks(Peer self, String clusterId, LinkOpener opener) {
-        this.clusterId = clusterId;
+    NodeLinks(Peer self, String clusterId, KnownNodes nodes, LinkOpener opener) {
+        this.nodes = nodes;
         this.connector = new LinkConnector(self, clusterId, opener, sockets);
     }
 
@@ -33,35 +31,14 @@ final class NodeLinks implements Closeable {
         return sockets;
     }
 
-    String clusterId() {
-        return clusterId;
-    }
-
-    /** Learns the addresses of these nodes. */
-    void know(Collection<Peer> peers) {
-        peers.forEach(peer -> {
-            if (!peer.address().isEmpty()) {
-                addresses.put(peer.name(), peer.address());
-            }
-        });
-    }
-
-    /** As {@link #know}, for addresses that may be old. They do not replace known ones. */
-    void recall(Collection<Peer> peers) {
-        peers.stream()
-                .filter(peer -> !peer.address().isEmpty())
-                .forEach(peer -> addresses.putIfAbsent(peer.name(), peer.address()));
-    }
-
-    /** The node of that name, with its address if it is known. */
-    Peer peer(String name) {
-        return Peer.of(name, addresses.getOrDefault(name, ""));
+    KnownNodes nodes() {
+        return nodes;
     }
 
     /** The link to the node of that name. */
     NodeLink to(String name) {
         return links.computeIfAbsent(
-                name, added -> new NodeLink(added, () -> addresses.getOrDefault(added, ""), connector, directCommands));
+                name, added -> new NodeLink(added, () -> nodes.address(added), connector, directCommands));
     }
 
     Collection<NodeLink> all() {
@@ -97,16 +74,6 @@ final class NodeLinks implements Closeable {
         links.values().forEach(NodeLink::close);
         directCommands.clear();
         sockets.close();
-    }
-
-    /** Records that something has arrived from that node. */
-    void heard(String name) {
-        heard.put(name, System.nanoTime() / 1_000_000);
-    }
-
-    /** Time at which that node was last heard from; very early if never. */
-    long heardMs(String name) {
-        return heard.getOrDefault(name, Long.MIN_VALUE / 2);
     }
 
     @Override

@@ -29,6 +29,8 @@ final class OpenGroup implements MemberOutput {
     private static final long COPY_PAUSE_MS_MIN = 500;
     /** Longer than a leader delays its checkpoints for a follower that makes no progress. */
     private static final long COPY_PAUSE_MS_MAX = 40_000;
+    /** A list of leaderships can be overtaken by the messages of a new leader, if its node has several loops. */
+    private static final long NEW_LEADER_MS = 500;
     /** A replica with a working leader needs only so many ticks per election timeout. */
     private static final int CALM_TICKS = 6;
 
@@ -52,6 +54,7 @@ final class OpenGroup implements MemberOutput {
     private long copyAfterMs;
     private List<FollowerView> followers = List.of();
     private @Nullable String knownLeader;
+    private long leaderKnownAtMs;
     private long ledTerm;
     private long tickAtMs;
 
@@ -193,6 +196,7 @@ final class OpenGroup implements MemberOutput {
         observer.accept(view()); // before the events, whose receivers ask who leads
         String leader = member.leader();
         if (leader != null && !leader.equals(knownLeader)) {
+            leaderKnownAtMs = loop.nowMs();
             events.execute(() -> machine.leaderKnown(Peer.nodeIdOf(leader)));
         }
         knownLeader = leader;
@@ -202,6 +206,13 @@ final class OpenGroup implements MemberOutput {
             ledTerm = member.term();
             events.execute(machine::leads);
         }
+    }
+
+    /** Whether that node has led for so long that its list of leaderships must name this group. */
+    boolean hasLongFollowed(String node) {
+        return node.equals(member.leader())
+                && node.equals(knownLeader)
+                && loop.nowMs() - leaderKnownAtMs >= NEW_LEADER_MS;
     }
 
     GroupView view() {
@@ -270,7 +281,7 @@ final class OpenGroup implements MemberOutput {
 
     @Override
     public long heardMs(String name) {
-        return loop.links().heardMs(name);
+        return loop.links().nodes().heardMs(name);
     }
 
     @Override

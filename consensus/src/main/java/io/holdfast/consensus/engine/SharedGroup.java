@@ -55,7 +55,7 @@ final class SharedGroup implements ReplicatedGroup {
 
     @Override
     public void open(List<Peer> peers, GroupMachine machine) throws IOException {
-        host.links().recall(peers);
+        host.links().nodes().recall(peers);
         boolean isOpen = false;
         try {
             machine.open(new SharedLog());
@@ -256,7 +256,7 @@ final class SharedGroup implements ReplicatedGroup {
     // ---- members
 
     private List<Peer> peers(Members members) {
-        return members.voters().stream().map(host.links()::peer).toList();
+        return members.voters().stream().map(host.links().nodes()::peer).toList();
     }
 
     @Override
@@ -288,7 +288,7 @@ final class SharedGroup implements ReplicatedGroup {
 
     @Override
     public CompletableFuture<Void> setMembers(List<Peer> members) {
-        host.links().know(members);
+        host.links().nodes().know(members);
         Set<String> names = Peer.names(members);
         Set<String> added = new HashSet<>(names);
         added.removeAll(Peer.names(members()));

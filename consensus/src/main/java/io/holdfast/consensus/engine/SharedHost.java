@@ -2,7 +2,6 @@ package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
-import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
@@ -14,16 +13,12 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.storage.journal.Journal;
-import io.holdfast.storage.journal.JournalSettings;
-import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +32,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Runs the replicas of this node in one {@link GroupLoop loop}, with one {@link Journal journal}. It owns their threads. Any thread.
+ * Runs some replicas of this node in one {@link GroupLoop loop}, with one {@link Journal journal}. It owns their threads. Any thread.
  */
-public final class SharedHost implements GroupHost, Closeable {
+final class SharedHost implements GroupHost, Closeable {
     /** More than processors, because a replica that waits for the disk holds up its thread. */
     private static final int APPLY_THREADS = 2 + 2 * Runtime.getRuntime().availableProcessors();
 
@@ -47,6 +42,7 @@ public final class SharedHost implements GroupHost, Closeable {
     private final Journal journal;
     private final NodeLinks links;
     private final GroupLoop loop;
+    private final NodeLoops loops;
     private final ExecutorService workers =
             Executors.newFixedThreadPool(APPLY_THREADS, new DefaultThreadFactory("partition-apply", true));
     private final ExecutorService checkpointThreads = Executors.newFixedThreadPool(
@@ -63,56 +59,27 @@ public final class SharedHost implements GroupHost, Closeable {
     /** Replicas that take a checkpoint because the journal needs room. */
     private final Set<GroupId> checkpointing = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Opens the journal.
-     *
-     * @param clusterId nodes that name another cluster are refused
-     * @param folder of the journal
-     * @param opener prepares connections to other nodes, for example by encrypting them
-     * @param onDiskFailure called when the journal has failed. The process must then stop, because the content of the disk is unknown
-     */
-    public SharedHost(
-            Peer self,
-            String clusterId,
-            Path folder,
-            JournalSettings settings,
-            Timing timing,
-            LinkOpener opener,
-            Consumer<IOException> onDiskFailure)
-            throws IOException {
-        this.self = self;
-        this.journal = Journal.open(folder, settings);
+    /** Opens the journal in this folder, and starts the loop. */
+    SharedHost(SharedHosts.Setup setup, Path folder, NodeLoops loops) throws IOException {
+        this.self = setup.self();
+        this.loops = loops;
+        this.journal = Journal.open(folder, setup.journal());
         journal.groups().forEach(id -> known.add(new GroupId(id)));
         known.stream()
                 .filter(id -> journal.group(id.uuid()).lastWithoutPayload(0) > 0)
                 .forEach(large::add);
-        this.links = new NodeLinks(self, clusterId, opener);
-        this.loop = new GroupLoop(journal, timing, links, this::keepUp, onDiskFailure, workers);
+        this.links = new NodeLinks(self, setup.clusterId(), loops.nodes(), setup.opener());
+        this.loop = new GroupLoop(journal, setup.timing(), links, this::keepUp, setup.onDiskFailure(), workers);
         loop.start();
     }
 
-    /** Begins a connection that another node has opened, after the {@link #preamble}. */
-    public void accept(Channel channel) {
-        AcceptedLink.accept(channel, self, loop, links);
+    /** The groups that have a log here. */
+    Set<GroupId> known() {
+        return known;
     }
 
-    /** Learns the present addresses of nodes. The peers with which a replica is opened may have older ones. */
-    public void know(Collection<Peer> nodes) {
-        links.know(nodes);
-    }
-
-    public JournalHealth journalHealth() {
-        return new JournalHealth(journal, loop);
-    }
-
-    /** From now on, large entries are written once. Call it only at feature level 2: earlier versions cannot read such a journal. */
-    public void writeLargeEntriesOnce() {
+    void writeLargeEntriesOnce() {
         large.allow();
-    }
-
-    /** The first eight bytes of connections for {@link #accept}. */
-    public static long preamble() {
-        return Frames.PREAMBLE;
     }
 
     @Override
@@ -168,7 +135,10 @@ public final class SharedHost implements GroupHost, Closeable {
             if (isNew) {
                 log.vote(0, null); // from now on, a missing log means that votes were lost
             }
-            OpenGroup group = new OpenGroup(self.name(), machine, log, large, loop, events, observer);
+            OpenGroup group = new OpenGroup(self.name(), machine, log, large, loop, events, view -> {
+                loop.viewed(id, view);
+                observer.accept(view);
+            });
             loop.groups().put(id, group);
             loop.touch(group);
             observer.accept(group.view());
@@ -273,24 +243,13 @@ public final class SharedHost implements GroupHost, Closeable {
     }
 
     private void sendLeaderships() {
-        Map<String, Map<GroupId, Message.Leading>> led = new HashMap<>();
         Set<String> peers = new HashSet<>();
-        for (OpenGroup group : loop.groups().values()) {
-            for (String name : group.member().members().all()) {
-                if (!name.equals(self.name())) {
-                    peers.add(name);
-                    if (group.view().isLeader()) {
-                        led.computeIfAbsent(name, added -> new HashMap<>())
-                                .put(
-                                        group.id(),
-                                        new Message.Leading(
-                                                group.member().term(),
-                                                group.member().commit()));
-                    }
-                }
-            }
-        }
+        loop.groups()
+                .values()
+                .forEach(group -> peers.addAll(group.member().members().all()));
+        peers.remove(self.name());
         links.keep(peers);
+        Map<String, Map<GroupId, Message.Leading>> led = loops.leaderships(loop);
         links.all().forEach(link -> link.putLeaderships(led.getOrDefault(link.name(), Map.of())));
     }
 

@@ -40,11 +40,11 @@ class NodeLinkTest {
     private ServerSocket other;
 
     private NodeLink link(LinkOpener opener) throws IOException {
-        links = new NodeLinks(new Peer(1, "i", "127.0.0.1:1"), "cluster", opener);
+        links = new NodeLinks(new Peer(1, "i", "127.0.0.1:1"), "cluster", new KnownNodes(), opener);
         links.sockets().belongTo(Thread.currentThread());
         other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         Peer peer = new Peer(2, "i", "127.0.0.1:" + other.getLocalPort());
-        links.know(List.of(peer));
+        links.nodes().know(List.of(peer));
         return links.to(peer.name());
     }
 

@@ -159,14 +159,14 @@ class SharedEngineTest {
         start(1, SETTINGS);
         SharedHost host = trio.node(0).host();
         Peer moved = new Peer(7, "i", "127.0.0.1:2");
-        host.know(List.of(moved));
+        trio.node(0).hosts().know(List.of(moved));
         List<Peer> stored = List.of(trio.node(0).peer(), new Peer(7, "i", "127.0.0.1:1"));
         GroupId group = GroupId.ofPartition(6, 0);
 
         host.closed(group, ClosedState.neverOpened(stored))
                 .open(stored, new TextMachine(group, new TextMachine.Disk(), Map.of()));
 
-        assertThat(host.links().peer(moved.name())).isEqualTo(moved);
+        assertThat(host.links().nodes().peer(moved.name())).isEqualTo(moved);
     }
 
     @Test
@@ -175,7 +175,7 @@ class SharedEngineTest {
         Node node = trio.node(0);
         for (String address : List.of("x", "x:", "x:70000")) {
             assertThat(isGreetingAccepted(address, "cluster", 0)).isFalse();
-            assertThat(node.host().links().peer("9-i").address()).isEmpty();
+            assertThat(node.host().links().nodes().peer("9-i").address()).isEmpty();
         }
     }
 
@@ -311,13 +311,17 @@ class SharedEngineTest {
         leader.write(group, "more");
     }
 
-    /** Nodes stop and start all the time. What was acknowledged is on all replicas, in one order, and once. */
+    /** Nodes stop and start all the time, with different numbers of loops. What was acknowledged is on all replicas, in one order, and once. */
     @Test
     void shouldKeepEverythingAcknowledgedWhileNodesRestart() throws Exception {
         long seed = Long.getLong("holdfast.seed", System.nanoTime());
         System.out.println("-Dholdfast.seed=" + seed);
         SplittableRandom random = new SplittableRandom(seed);
-        start(20, new JournalSettings(100_000, 0, 4, 50_000));
+        trio = new SharedTrio(folder, 20, new JournalSettings(100_000, 0, 4, 50_000));
+        for (int i = 0; i < 3; i++) {
+            trio.node(i).setLoops(i + 1);
+        }
+        trio.startAll();
         Map<GroupId, List<String>> acknowledged = new HashMap<>();
         int number = 0;
         for (int round = 0; round < 8; round++) {
@@ -346,6 +350,7 @@ class SharedEngineTest {
                     result.exceptionally(failure -> null).join();
                 }
             }
+            victim.setLoops(1 + random.nextInt(3));
             victim.start(trio.peers());
         }
         for (GroupId group : trio.groups()) {

@@ -41,7 +41,8 @@ final class SharedTrio implements Closeable {
         private final Map<GroupId, ReplicatedGroup> replicas = new HashMap<>();
         private final Map<GroupId, TextMachine> machines = new HashMap<>();
         private @Nullable RatisHost port;
-        private @Nullable SharedHost host;
+        private @Nullable SharedHosts host;
+        private int loops = 1;
 
         Node(Peer peer) {
             this.peer = peer;
@@ -57,16 +58,12 @@ final class SharedTrio implements Closeable {
                     number,
                     folder.resolve("ratis-" + peer.nodeId()),
                     RaftTrio.settings(Duration.ofSeconds(1), 4 << 20, 1));
-            SharedHost shared = new SharedHost(
-                    peer,
-                    "cluster",
-                    folder.resolve("journal-" + peer.nodeId()),
-                    settings,
-                    TIMING,
-                    (channel, host, port) -> {},
-                    failure -> {
+            SharedHosts.Setup setup =
+                    new SharedHosts.Setup(peer, "cluster", settings, TIMING, (channel, host, port) -> {}, failure -> {
                         throw new AssertionError("the journal failed", failure);
                     });
+            SharedHosts shared =
+                    new SharedHosts(setup, new JournalFolders(journals()), new LoopChoice(loops, () -> true));
             for (GroupId group : groups) {
                 Map<Integer, TextMachine.Disk> others = new ConcurrentHashMap<>();
                 nodes.forEach(node -> others.put(node.peer.nodeId(), node.disks.get(group)));
@@ -76,10 +73,19 @@ final class SharedTrio implements Closeable {
                 replicas.put(group, replica);
                 machines.put(group, machine);
             }
-            listening.serve(SharedHost.preamble(), shared::accept);
+            listening.serve(SharedHosts.preamble(), shared::accept);
             listening.start();
             port = listening;
             host = shared;
+        }
+
+        /** Takes effect with the next start. */
+        void setLoops(int count) {
+            loops = count;
+        }
+
+        Path journals() {
+            return folder.resolve("journal-" + peer.nodeId());
         }
 
         /** Stops the node without a checkpoint. */
@@ -97,8 +103,13 @@ final class SharedTrio implements Closeable {
         }
 
         /** Of a node that runs. */
-        SharedHost host() {
+        SharedHosts hosts() {
             return Objects.requireNonNull(host);
+        }
+
+        /** The host of the first group, of a node that runs. */
+        SharedHost host() {
+            return hosts().hostOf(groups.get(0));
         }
 
         Peer peer() {
@@ -114,8 +125,8 @@ final class SharedTrio implements Closeable {
             try {
                 return host == null
                         ? 0
-                        : host.loop()
-                                        .call(() -> host.journal()
+                        : host().loop()
+                                        .call(() -> host().journal()
                                                 .group(group.uuid())
                                                 .start())
                                 + 1;

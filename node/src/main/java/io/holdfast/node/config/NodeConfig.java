@@ -2,6 +2,7 @@ package io.holdfast.node.config;
 
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
+import io.holdfast.consensus.engine.JournalFolders;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.internal.v1.PartitionEngine;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ public record NodeConfig(
         RaftSettings raft,
         Duration checkpointInterval,
         PartitionEngine partitionEngine,
+        int partitionLoops,
         long journalBytes,
         Duration journalRetention,
         Duration hibernateAfter,
@@ -174,6 +176,9 @@ public record NodeConfig(
                 raft,
                 read.duration(Setting.RAFT_CHECKPOINT_INTERVAL),
                 engine(read),
+                partitionLoops(
+                        read.integer(Setting.PARTITIONS_LOOPS, 0, JournalFolders.COUNT_MAX),
+                        Runtime.getRuntime().availableProcessors()),
                 read.size(Setting.PARTITIONS_JOURNAL_SIZE, 64 << 10, Integer.MAX_VALUE),
                 read.duration(Setting.PARTITIONS_JOURNAL_RETENTION, Duration.ofMinutes(5)),
                 read.duration(Setting.PARTITIONS_HIBERNATE_AFTER),
@@ -289,6 +294,11 @@ public record NodeConfig(
         return host.equals("localhost")
                 || (InetAddresses.isInetAddress(host)
                         && InetAddresses.forString(host).isLoopbackAddress());
+    }
+
+    /** Gateways and reads need most of the processors, and each further loop means smaller flushes. */
+    static int partitionLoops(int configured, int processors) {
+        return configured > 0 ? configured : Math.max(1, Math.min(4, processors / 4));
     }
 
     /**

@@ -37,6 +37,7 @@ public enum Setting {
     RAFT_LOG_SEGMENT_SIZE("raft.log-segment-size", "1MiB"),
     RAFT_LOG_ENTRIES_KEPT("raft.log-entries-kept", "10000"),
     PARTITIONS_ENGINE("partitions.engine", "ratis"),
+    PARTITIONS_LOOPS("partitions.loops", "0"),
     PARTITIONS_JOURNAL_SIZE("partitions.journal-size", "512MiB"),
     PARTITIONS_JOURNAL_RETENTION("partitions.journal-retention", "24h"),
     PARTITIONS_HIBERNATE_AFTER("partitions.hibernate-after", "30s"),

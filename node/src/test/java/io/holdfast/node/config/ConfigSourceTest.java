@@ -169,6 +169,15 @@ class ConfigSourceTest {
     }
 
     @Test
+    void shouldRunMoreLoopsWithMoreProcessors() throws Exception {
+        assertThat(NodeConfig.partitionLoops(0, 2)).isEqualTo(1);
+        assertThat(NodeConfig.partitionLoops(0, 8)).isEqualTo(2);
+        assertThat(NodeConfig.partitionLoops(0, 64)).isEqualTo(4);
+        assertThat(load("partitions.loops=6").partitionLoops()).isEqualTo(6);
+        assertThatThrownBy(() -> load("partitions.loops=17")).hasMessageContaining("partitions.loops");
+    }
+
+    @Test
     void shouldLimitConsumerGroupsByTheHeapUnlessConfigured() {
         assertThat(NodeConfig.groupsPerShard(0, 64L << 20)).isEqualTo(5_000);
         assertThat(NodeConfig.groupsPerShard(0, 512L << 20)).isEqualTo(16_384);

@@ -1,7 +1,9 @@
 package io.holdfast.node.replica;
 
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
-import io.holdfast.consensus.engine.SharedHost;
+import io.holdfast.consensus.engine.JournalFolders;
+import io.holdfast.consensus.engine.LoopChoice;
+import io.holdfast.consensus.engine.SharedHosts;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionComponents;
@@ -49,7 +51,7 @@ final class MovingNode implements Closeable {
     private final Path folder;
     private final StateTables tables;
     private final RatisHost raft;
-    private SharedHost shared;
+    private SharedHosts shared;
     private Step failing;
     private boolean hasAdopted;
 
@@ -156,14 +158,15 @@ final class MovingNode implements Closeable {
     private final class Shared implements GroupHosts.OnDemand {
         @Override
         public GroupHost start() throws IOException {
-            shared = new SharedHost(
+            SharedHosts.Setup setup = new SharedHosts.Setup(
                     self(),
                     "c",
-                    folder.resolve("journal"),
                     JournalSettings.ofSize(1 << 20, Duration.ofHours(1)),
                     Timing.of(ELECTION, ELECTION.multipliedBy(2)),
                     (channel, host, port) -> {},
                     failure -> {});
+            shared = new SharedHosts(
+                    setup, new JournalFolders(folder.resolve("journal")), new LoopChoice(1, () -> true));
             return new FailingHost(shared);
         }
 
