@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class Application {
     private static final int BYTES_MAX = 4 << 20;
     private static final int ENTRIES_MAX = 1000;
+    /** To read and apply an entry takes as long as so many bytes, even if it is empty. */
+    private static final int BYTES_PER_ENTRY = 8 << 10;
     private static final int SMALL_BYTES_MAX = 128 << 10;
     private static final int SMALL_ENTRIES_MAX = 16;
 
@@ -28,7 +30,7 @@ final class Application {
     private final Proposals proposals;
     private final ApplyQueue queue;
     private final SmallPortions small;
-    /** Called on the loop after each portion. */
+    /** Called on the loop after each portion, and when the workers have room for the next one. */
     private final Runnable onApplied;
     /** The last entry of the portions so far. */
     private long begun;
@@ -61,23 +63,35 @@ final class Application {
         this.begun = machine.lastApplied().index();
     }
 
-    /** Continues with the entries up to this index, unless a portion is under way. */
-    void applyTo(long commit) throws IOException {
+    /**
+     * Continues with the entries up to this index, unless a portion is under way, or the workers have too much to do.
+     *
+     * @param isUrgent whether the partition accepts nothing until they are applied
+     */
+    void applyTo(long commit, boolean isUrgent) throws IOException {
         begun = Math.max(begun, machine.lastApplied().index()); // a copied checkpoint includes entries
         if (!portion.isDone() || begun >= commit) {
             return;
         }
-        List<Step> steps = new ArrayList<>();
+        int count = 0;
         long bytes = 0;
-        while (begun < commit && bytes < BYTES_MAX && steps.size() < ENTRIES_MAX) {
+        while (begun + count < commit && bytes < BYTES_MAX && count < ENTRIES_MAX) {
+            bytes += log.sizeOf(begun + ++count);
+        }
+        boolean isSmall = bytes <= SMALL_BYTES_MAX && count <= SMALL_ENTRIES_MAX;
+        long cost = bytes + (long) count * BYTES_PER_ENTRY;
+        if (!isSmall && !queue.admits(onApplied, cost, isUrgent)) {
+            return;
+        }
+        List<Step> steps = new ArrayList<>(count);
+        while (steps.size() < count) {
             LogEntry entry = log.read(++begun);
-            bytes += entry.data().remaining();
             steps.add(new Step(entry, proposals.take(new EntryId(entry.term(), begun))));
         }
         log.forgetData(begun);
-        Steps next = new Steps(steps, bytes);
+        Steps next = new Steps(steps, cost);
         portion = next.done;
-        if (bytes <= SMALL_BYTES_MAX && steps.size() <= SMALL_ENTRIES_MAX) {
+        if (isSmall) {
             small.add(next);
         } else {
             next.handOver();

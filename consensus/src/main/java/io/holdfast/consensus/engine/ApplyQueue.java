@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Passes the committed entries of all replicas from the loop to the workers, and back. To wake a thread costs more than to apply a small
@@ -16,6 +17,9 @@ final class ApplyQueue {
     /** A portion takes as long as so many bytes, even if it is empty. */
     private static final long BYTES_PER_PORTION = 16 << 10;
 
+    /** No further portion is read while so much waits for a worker. */
+    static final long WAITING_BYTES_MAX = Math.max(2, Math.min(PROCESSORS, 8)) * (8L << 20);
+
     private final Executor workers;
     private final Runnable wakeLoop;
     private final Queue<Portion> waiting = new ConcurrentLinkedQueue<>();
@@ -23,14 +27,28 @@ final class ApplyQueue {
     /** Workers that were asked for and have not begun. */
     private final AtomicInteger called = new AtomicInteger();
 
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final ApplyTurns turns = new ApplyTurns();
+
     private long addedBytes;
 
-    private record Portion(Runnable work, Runnable afterwards) {}
+    private record Portion(Runnable work, long bytes, Runnable afterwards) {}
 
     /** @param wakeLoop makes the loop call {@link #finish} soon */
     ApplyQueue(Executor workers, Runnable wakeLoop) {
         this.workers = workers;
         this.wakeLoop = wakeLoop;
+    }
+
+    /**
+     * Whether a replica may read a portion of this size now, and add it. After a start, each replica has one, and together they can be larger
+     * than the heap.
+     *
+     * @param again is called when it may; the same object for all calls of a replica
+     * @param isUrgent whether the partition accepts nothing until the portion is applied
+     */
+    boolean admits(Runnable again, long bytes, boolean isUrgent) {
+        return turns.admits(again, bytes, isUrgent, WAITING_BYTES_MAX - waitingBytes.get());
     }
 
     /**
@@ -40,7 +58,8 @@ final class ApplyQueue {
      * @param afterwards runs on the loop
      */
     void add(Runnable work, long bytes, Runnable afterwards) {
-        waiting.add(new Portion(work, afterwards));
+        waitingBytes.addAndGet(bytes);
+        waiting.add(new Portion(work, bytes, afterwards));
         addedBytes += BYTES_PER_PORTION + bytes;
     }
 
@@ -57,6 +76,7 @@ final class ApplyQueue {
     private void work() {
         called.decrementAndGet();
         for (Portion next = waiting.poll(); next != null; next = waiting.poll()) {
+            waitingBytes.addAndGet(-next.bytes); // a worker that blocks must not hold up other replicas
             next.work.run();
             done.add(next.afterwards);
         }
@@ -65,10 +85,11 @@ final class ApplyQueue {
         }
     }
 
-    /** Runs what follows the portions that are done. Called in each turn. */
+    /** Runs what follows the portions that are done, and calls the replicas for which there is room now. Called in each turn. */
     void finish() {
         for (Runnable next = done.poll(); next != null; next = done.poll()) {
             next.run();
         }
+        turns.admitNext(WAITING_BYTES_MAX - waitingBytes.get());
     }
 }

@@ -186,7 +186,8 @@ final class OpenGroup implements MemberOutput {
     /** Called at the end of each turn in which something happened to this replica. */
     void finishTurn() throws IOException {
         member.replicate();
-        application.applyTo(Math.min(member.commit(), entries.lastWritten()));
+        boolean isNewLeader = member.role() == Member.Role.LEADER && ledTerm != member.term();
+        application.applyTo(Math.min(member.commit(), entries.lastWritten()), isNewLeader);
         if (!isCalm()) {
             tickAtMs = loop.nowMs();
         }
