@@ -22,6 +22,7 @@ final class Application {
     private static final int ENTRIES_MAX = 1000;
     /** To read and apply an entry takes as long as so many bytes, even if it is empty. */
     private static final int BYTES_PER_ENTRY = 8 << 10;
+
     private static final int SMALL_BYTES_MAX = 128 << 10;
     private static final int SMALL_ENTRIES_MAX = 16;
 

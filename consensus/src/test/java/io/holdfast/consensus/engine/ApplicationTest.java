@@ -42,7 +42,12 @@ class ApplicationTest {
             machine = new TextMachine(group, new TextMachine.Disk(), Map.of());
             machine.skip(EntryId.NONE, null);
             application = new Application(
-                    machine, log, new Proposals(Runnable::run), queue, new SmallPortions(() -> 0), () -> touched.add(this));
+                    machine,
+                    log,
+                    new Proposals(Runnable::run),
+                    queue,
+                    new SmallPortions(() -> 0),
+                    () -> touched.add(this));
         }
     }
 
@@ -57,13 +62,15 @@ class ApplicationTest {
 
             turn();
 
-            assertThat(replicas.stream().filter(replica -> !replica.application.idle().isDone()))
+            assertThat(replicas.stream()
+                            .filter(replica -> !replica.application.idle().isDone()))
                     .hasSizeBetween(1, REPLICAS / 2);
             while (!workers.isEmpty()) {
                 workers.remove().run();
                 turn();
             }
-            assertThat(replicas).allSatisfy(replica -> assertThat(replica.machine.texts()).isEqualTo(TEXTS));
+            assertThat(replicas)
+                    .allSatisfy(replica -> assertThat(replica.machine.texts()).isEqualTo(TEXTS));
         }
     }
 
