@@ -1,7 +1,6 @@
 package io.holdfast.node;
 
 import io.holdfast.consensus.engine.JournalFolders;
-import io.holdfast.consensus.engine.JournalHealth;
 import io.holdfast.consensus.engine.LoopChoice;
 import io.holdfast.consensus.engine.SharedHosts;
 import io.holdfast.consensus.engine.member.Timing;
@@ -13,6 +12,7 @@ import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.replica.GroupHosts;
+import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
 import io.netty.channel.Channel;
 import java.io.Closeable;

@@ -7,6 +7,7 @@ import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
 import io.netty.channel.Channel;
 import java.io.Closeable;
@@ -77,7 +78,7 @@ public final class SharedHosts implements GroupHost, Closeable {
     }
 
     public JournalHealth journalHealth() {
-        return new JournalHealth(hosts);
+        return new HostedJournals(hosts);
     }
 
     /** From now on, large entries are written once. Call it only at feature level 2: earlier versions cannot read such a journal. */

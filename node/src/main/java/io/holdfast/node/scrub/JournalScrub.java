@@ -1,7 +1,7 @@
 package io.holdfast.node.scrub;
 
-import io.holdfast.consensus.engine.JournalHealth;
 import io.holdfast.storage.journal.FileCheck;
+import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.util.ArrayList;

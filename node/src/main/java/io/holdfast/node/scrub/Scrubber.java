@@ -1,11 +1,11 @@
 package io.holdfast.node.scrub;
 
-import io.holdfast.consensus.engine.JournalHealth;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.partition.ReplicaLog.Checked;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.state.StateTables;
 import java.io.Closeable;

@@ -1,19 +1,20 @@
 package io.holdfast.consensus.engine;
 
 import io.holdfast.storage.journal.FileCheck;
+import io.holdfast.storage.journal.JournalHealth;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The journals of a node, for the scrub and for metrics. Any thread but the loops; methods that can fail wait for them. */
-public final class JournalHealth {
+/** Reaches the journal of each loop through that loop. */
+final class HostedJournals implements JournalHealth {
     private final List<SharedHost> hosts;
 
-    JournalHealth(List<SharedHost> hosts) {
+    HostedJournals(List<SharedHost> hosts) {
         this.hosts = hosts;
     }
 
-    /** The checks of all files. The caller runs them, so the loops read nothing. */
+    @Override
     public List<FileCheck> checks() throws IOException {
         List<FileCheck> all = new ArrayList<>();
         for (SharedHost host : hosts) {
@@ -22,7 +23,7 @@ public final class JournalHealth {
         return all;
     }
 
-    /** Has the file of a failed check replaced. Returns false if it is not damaged, but has left the journal. */
+    @Override
     public boolean replace(FileCheck failed) throws IOException {
         for (SharedHost host : hosts) {
             if (host.loop().call(() -> host.journal().damaged(failed))) {
@@ -32,7 +33,7 @@ public final class JournalHealth {
         return false;
     }
 
-    /** Whether a start would not read the file any more. */
+    @Override
     public boolean isReplaced(FileCheck failed) throws IOException {
         for (SharedHost host : hosts) {
             if (host.loop().call(() -> host.journal().has(failed))) {
@@ -42,7 +43,7 @@ public final class JournalHealth {
         return failed.isFileGone();
     }
 
-    /** Number of files in which a scrub or a read has found damage since the start. */
+    @Override
     public long damagedFiles() {
         return hosts.stream().mapToLong(host -> host.journal().damagedFiles()).sum();
     }
