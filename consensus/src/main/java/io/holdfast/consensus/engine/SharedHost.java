@@ -236,6 +236,9 @@ final class SharedHost implements GroupHost, Closeable {
         journal.groupsThatNeedOldFiles().forEach(id -> {
             OpenGroup group = loop.groups().get(new GroupId(id));
             if (group != null && checkpointing.add(group.id())) {
+                if (journal.group(id).isNearlyFull()) {
+                    group.machine().urgeCheckpoint();
+                }
                 checkpoint(group.id(), group.machine(), checkpoints::addForJournal)
                         .whenComplete((ok, failure) -> checkpointing.remove(group.id()));
             }

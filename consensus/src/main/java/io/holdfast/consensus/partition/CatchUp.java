@@ -31,6 +31,10 @@ final class CatchUp {
         before = new long[0];
     }
 
+    synchronized void end() {
+        over = true;
+    }
+
     /**
      * Whether the leader waits for no follower any more.
      *

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * sends them. The leader takes no new checkpoint during a short transfer, nor until the receiver has caught up. Its Raft log therefore still
  * holds the entries that follow the checkpoint.
  *
- * <p>During a long transfer, that log would grow too much. The leader then takes checkpoints again, and tells the receiver to copy what has
- * changed since. Any thread.
+ * <p>During a long transfer, or under a heavy load, that log would grow too much. The leader then takes checkpoints again, and tells the
+ * receiver to copy what has changed since. Any thread.
  */
 final class CheckpointTransfers {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -58,6 +58,12 @@ final class CheckpointTransfers {
                 && catchUp.isOver(applied, followers, nanoTime.getAsLong());
     }
 
+    /** The transfers so far do not hold back checkpoints any more. */
+    void stopWaiting() {
+        running.forEach(Outgoing::overtake);
+        catchUp.end();
+    }
+
     /**
      * Begins a transfer, which closes the checkpoint.
      *
@@ -82,6 +88,7 @@ final class CheckpointTransfers {
         private final StoredCheckpoint stored;
         private final long beganNanos = nanoTime.getAsLong();
         private boolean isComplete;
+        private boolean isOvertaken;
 
         private Outgoing(FetchCheckpointRequest request, StoredCheckpoint stored) {
             this.request = request;
@@ -90,16 +97,21 @@ final class CheckpointTransfers {
 
         /** Whether the Raft log must keep the entries after this checkpoint. */
         private synchronized boolean needsLog() {
-            return isComplete || !request.getRepeats() || nanoTime.getAsLong() - beganNanos <= SHORT_NANOS_MAX;
+            return !isOvertaken
+                    && (isComplete || !request.getRepeats() || nanoTime.getAsLong() - beganNanos <= SHORT_NANOS_MAX);
+        }
+
+        private synchronized void overtake() {
+            isOvertaken = true;
         }
 
         private synchronized boolean isComplete() {
-            return isComplete;
+            return isComplete && !isOvertaken;
         }
 
         /** Returns false if the receiver must copy what has changed since. */
         private synchronized boolean complete() {
-            isComplete = needsLog();
+            isComplete = needsLog() || !request.getRepeats();
             return isComplete;
         }
 

@@ -187,6 +187,11 @@ final class PartitionMachine extends GroupMachine {
         return transfers.isIdle(lastApplied().index(), followerEnds());
     }
 
+    @Override
+    protected void stopWaitingForPeers() {
+        transfers.stopWaiting();
+    }
+
     // ---- payloads
 
     @Override

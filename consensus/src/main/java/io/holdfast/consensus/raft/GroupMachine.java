@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public abstract class GroupMachine {
     private volatile boolean installed;
 
     private final AtomicInteger copies = new AtomicInteger();
+    private final AtomicBoolean isCheckpointUrgent = new AtomicBoolean();
     private volatile boolean closed;
     private volatile @Nullable String damage;
 
@@ -109,6 +111,9 @@ public abstract class GroupMachine {
     protected boolean mayCheckpoint() {
         return true;
     }
+
+    /** The peers that are catching up must do without the entries, so that {@link #mayCheckpoint} is true. Called under the state lock. */
+    protected void stopWaitingForPeers() {}
 
     /**
      * Copies a checkpoint from the leader to disk. It must include at least this Raft index. Other operations continue meanwhile.
@@ -362,6 +367,11 @@ public abstract class GroupMachine {
         }
     }
 
+    /** The log has little room left, so the next {@link #checkpoint} does not wait for peers that are catching up. Does not block. */
+    public final void urgeCheckpoint() {
+        isCheckpointUrgent.set(true);
+    }
+
     /**
      * Stores a checkpoint, unless there is a reason to wait. Entries are applied while it is flushed.
      *
@@ -372,6 +382,9 @@ public abstract class GroupMachine {
             Captured captured;
             stateLock.lock();
             try {
+                if (isCheckpointUrgent.getAndSet(false)) {
+                    stopWaitingForPeers();
+                }
                 if (closed || installed || damage != null || lastApplied.index() < 0 || !mayCheckpoint()) {
                     return null;
                 }

@@ -98,6 +98,21 @@ class JournalLimitsTest {
     }
 
     @Test
+    void shouldNotWaitForACopyUntilTheLogIsFull() throws Exception {
+        Node node = trio.node(0);
+        node.start(List.of(node.peer()));
+        GroupId group = trio.groups().get(0);
+        TextMachine machine = trio.awaitLeader(group).machine(group);
+        machine.waitForPeer();
+
+        for (int i = 0; i < 4; i++) { // the fifth would fill the log
+            node.write(group, LARGE);
+        }
+
+        RaftTrio.await(() -> machine.lastApplied().equals(machine.checkpointed()));
+    }
+
+    @Test
     void shouldLeaveAFollowerBehindWhileItTakesNoCheckpoint() throws Exception {
         trio.startAll();
         GroupId group = trio.groups().get(0);

@@ -26,6 +26,7 @@ final class TextMachine extends GroupMachine {
     private volatile @Nullable Error error;
 
     private volatile boolean delaysCheckpoints;
+    private volatile boolean waitsForPeer;
 
     private volatile String lastThread = "";
 
@@ -104,7 +105,16 @@ final class TextMachine extends GroupMachine {
 
     @Override
     protected boolean mayCheckpoint() {
-        return !delaysCheckpoints;
+        return !delaysCheckpoints && !waitsForPeer;
+    }
+
+    void waitForPeer() {
+        waitsForPeer = true;
+    }
+
+    @Override
+    protected void stopWaitingForPeers() {
+        waitsForPeer = false;
     }
 
     @Override

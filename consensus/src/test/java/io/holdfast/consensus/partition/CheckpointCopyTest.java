@@ -173,6 +173,23 @@ class CheckpointCopyTest {
         assertEqualLogs();
     }
 
+    @Test
+    void shouldCopyWhatHasChangedIfTheSenderCannotWait() throws Exception {
+        write(55);
+        boolean isOutdated = transfer(part -> {
+            transfers.stopWaiting();
+            assertThat(isIdle()).isTrue();
+        });
+        assertThat(isOutdated).isTrue();
+
+        write(10);
+        assertThat(transfer(part -> {})).isFalse();
+        assertEqualLogs();
+        assertThat(isIdle()).isFalse();
+        transfers.stopWaiting();
+        assertThat(isIdle()).isTrue();
+    }
+
     /** The sender may have copied a checkpoint itself meanwhile. Its segments then have the same names, but other bytes. */
     @Test
     void shouldCopyEverythingFromAnotherFolder() throws Exception {

@@ -161,6 +161,11 @@ public final class GroupLog {
         return neededBytes > room() && commit > checkpointed();
     }
 
+    /** Whether the log has used two thirds of what makes it {@link #isFull full}. Its next checkpoint must not wait. */
+    public boolean isNearlyFull() {
+        return neededBytes > Math.max(0, room() / 2);
+    }
+
     long room() {
         return journal.room();
     }
