@@ -107,6 +107,11 @@ final class Batch {
         begin(Kind.DELETE, group, 0);
     }
 
+    /** Adds a record of a kind that no version knows. */
+    void unknownRecord() {
+        bytes.put(Byte.MAX_VALUE);
+    }
+
     private ByteBuffer begin(Kind kind, UUID group, int bodyBytes) {
         int needed = 17 + bodyBytes;
         if (bytes.remaining() < needed) {

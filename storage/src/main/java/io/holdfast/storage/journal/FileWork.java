@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileWork {
     private final Executor executor;
+    private final Disk disk;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private volatile @Nullable IOException failure;
     private volatile boolean isClosing;
@@ -19,8 +20,19 @@ final class FileWork {
         void run() throws IOException;
     }
 
-    FileWork(Executor executor) {
+    /** The disk of the journal. */
+    interface Disk {
+        long freeBytes() throws IOException;
+    }
+
+    FileWork(Executor executor, Disk disk) {
         this.executor = executor;
+        this.disk = disk;
+    }
+
+    /** For steps. */
+    long freeBytes() throws IOException {
+        return disk.freeBytes();
     }
 
     void add(Step step) {

@@ -52,11 +52,11 @@ public final class Journal implements Closeable {
 
     private @Nullable IOException failure;
 
-    private Journal(Path folder, JournalSettings settings, Executor executor) {
+    private Journal(Path folder, JournalSettings settings, FileWork work) {
         this.folder = folder;
         this.settings = settings;
         this.mark = new FlushedMark(folder);
-        this.work = new FileWork(executor);
+        this.work = work;
         this.spares = new SpareFiles(folder, settings, work);
         this.old = new OldFiles(folder, settings, files, groups.values(), spares, work);
     }
@@ -76,8 +76,12 @@ public final class Journal implements Closeable {
 
     /** @param executor runs the {@link FileWork} */
     static Journal open(Path folder, JournalSettings settings, Executor executor) throws IOException {
+        return open(folder, settings, new FileWork(executor, () -> Files.getFileStore(folder).getUsableSpace()));
+    }
+
+    static Journal open(Path folder, JournalSettings settings, FileWork work) throws IOException {
         DurableDirectory.create(folder);
-        Journal journal = new Journal(folder, settings, executor);
+        Journal journal = new Journal(folder, settings, work);
         boolean isOpen = false;
         try {
             Map<JournalFile, FileTime> written = journal.openFiles();
@@ -101,6 +105,7 @@ public final class Journal implements Closeable {
                 Rewrite.finish(folder, path);
             }
         }
+        DowngradeGuard.remove(folder);
         Map<JournalFile, FileTime> written = new HashMap<>();
         for (Path path : list()) {
             if (JournalFile.numberOf(path) > 0) {

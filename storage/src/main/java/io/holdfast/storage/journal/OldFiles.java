@@ -21,6 +21,8 @@ final class OldFiles implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(OldFiles.class);
     /** Time for checkpoints, before a file that is too old or damaged is rewritten. */
     private static final long PATIENCE_MS = 7_000;
+    /** Pause after a rewrite that has failed, for example because the disk is too full. */
+    private static final long RETRY_MS = 30_000;
 
     private final Path folder;
     private final JournalSettings settings;
@@ -32,6 +34,8 @@ final class OldFiles implements Closeable {
     private @Nullable Rewrite rewrite;
     /** Since when a group needs a file that is too old or damaged. */
     private long waitingSinceMs = JournalFile.NEVER;
+
+    private long abandonedAtMs = JournalFile.NEVER;
 
     OldFiles(
             Path folder,
@@ -48,9 +52,9 @@ final class OldFiles implements Closeable {
         this.work = work;
     }
 
-    /** Returns false if the file is being replaced already. */
+    /** Returns false if the file has been replaced on disk already. */
     boolean damaged(JournalFile file) {
-        if (rewrite != null && rewrite.replaced().contains(file)) {
+        if (rewrite != null && rewrite.isComplete() && rewrite.replaced().contains(file)) {
             return false;
         }
         if (!file.isDamaged()) {
@@ -70,7 +74,7 @@ final class OldFiles implements Closeable {
         int half = settings.filesMax() / 2;
         long upTo = Math.max(files.size() > half ? files.lastKey() - half : 0, lastUnwanted(settings.nowMs()));
         return logs.stream()
-                .filter(log -> log.firstNeededFile() <= upTo || log.neededBytes() > Math.max(0, log.room() / 2))
+                .filter(log -> log.firstNeededFile() <= upTo || log.isNearlyFull())
                 .toList();
     }
 
@@ -101,6 +105,9 @@ final class OldFiles implements Closeable {
             return false;
         }
         dropUnneeded(upTo, unwanted);
+        if (abandonedAtMs <= nowMs && nowMs - abandonedAtMs < RETRY_MS) {
+            return true;
+        }
         boolean isWaiting = unwanted >= files.firstKey();
         waitingSinceMs = isWaiting ? Math.min(waitingSinceMs, nowMs) : JournalFile.NEVER;
         if (isWaiting && nowMs - waitingSinceMs >= PATIENCE_MS) {
@@ -156,7 +163,7 @@ final class OldFiles implements Closeable {
             return false;
         }
         long nextSequence = files.higherEntry(last).getValue().firstSequence();
-        Rewrite begun = new Rewrite(folder, files.headMap(last, true), nextSequence, needing(last));
+        Rewrite begun = new Rewrite(folder, files.headMap(last, true), nextSequence, 2 * settings.fileBytes(), needing(last));
         rewrite = begun;
         waitingSinceMs = JournalFile.NEVER;
         work.add(() -> begun.run(work));
@@ -168,6 +175,11 @@ final class OldFiles implements Closeable {
     private boolean takeRewritten(long nowMs) {
         Rewrite done = rewrite;
         if (done == null) {
+            return true;
+        }
+        if (done.isAbandoned()) {
+            abandonedAtMs = nowMs;
+            rewrite = null;
             return true;
         }
         JournalFile file = done.result();

@@ -7,13 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the oldest files by one that has only the entries that groups still need. The writer of the journal plans it and takes over the
@@ -26,22 +28,28 @@ final class Rewrite {
     static final String COMPLETE = ".replacement";
     static final String INCOMPLETE = ".partial";
 
+    private static final Logger LOG = LoggerFactory.getLogger(Rewrite.class);
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Path folder;
     private final NavigableMap<Long, JournalFile> replaced;
     private final long nextSequence;
+    private final long reservedBytes;
     private final List<GroupLog.Part> parts = new ArrayList<>();
     private volatile @Nullable JournalFile result;
+    private volatile boolean isComplete;
+    private volatile boolean isAbandoned;
 
     /**
      * @param replaced no later file may remove entries of the logs that need these files
      * @param nextSequence the first sequence of the file after them
+     * @param reservedBytes free space that it leaves to the writer of the journal
      */
-    Rewrite(Path folder, SortedMap<Long, JournalFile> replaced, long nextSequence, Collection<GroupLog> needing) {
+    Rewrite(Path folder, SortedMap<Long, JournalFile> replaced, long nextSequence, long reservedBytes, Collection<GroupLog> needing) {
         this.folder = folder;
         this.replaced = new TreeMap<>(replaced);
         this.nextSequence = nextSequence;
+        this.reservedBytes = reservedBytes;
         needing.forEach(log -> parts.add(log.neededUpTo(replaced.lastKey())));
     }
 
@@ -60,22 +68,61 @@ final class Rewrite {
         return parts;
     }
 
+    /** Whether the replaced files may be gone from the folder. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Whether it has ended without changing the journal. */
+    boolean isAbandoned() {
+        return isAbandoned;
+    }
+
     void run(FileWork work) throws IOException {
-        long number = replaced.lastKey();
-        Path path = JournalFile.newPath(folder, number, nextSequence - batchCount());
+        Path path = JournalFile.newPath(folder, replaced.lastKey(), nextSequence - batchCount());
         Path incomplete = Path.of(path + INCOMPLETE);
-        try (JournalFile file = JournalFile.open(path, incomplete)) {
-            if (!copyTo(file, work)) {
-                Files.delete(incomplete);
-                return;
-            }
-            Path complete = Files.move(incomplete, Path.of(path + COMPLETE));
-            DurableDirectory.force(folder);
-            finish(folder, complete);
-            JournalFile written = JournalFile.open(path, path);
-            written.endsAt(file.end());
-            result = written;
+        long end = prepare(path, incomplete, work);
+        if (end < 0) {
+            Files.deleteIfExists(incomplete);
+            DowngradeGuard.remove(folder);
+            isAbandoned = true;
+            return;
         }
+        isComplete = true;
+        finish(folder, Files.move(incomplete, Path.of(path + COMPLETE)));
+        DowngradeGuard.remove(folder);
+        JournalFile written = JournalFile.open(path, path);
+        written.endsAt(end);
+        result = written;
+    }
+
+    /**
+     * Writes the new file. The journal does not rely on it yet, so a failure does no harm.
+     *
+     * @return where its batches end; negative if it is not complete
+     */
+    private long prepare(Path path, Path incomplete, FileWork work) {
+        try (JournalFile file = JournalFile.open(path, incomplete)) {
+            long bytes = parts.stream().mapToLong(Rewrite::bytesOf).sum();
+            if (work.freeBytes() < bytes + reservedBytes) {
+                throw new IOException("the disk has no room for " + bytes + " further bytes");
+            }
+            if (!copyTo(file, work)) {
+                return -1;
+            }
+            DowngradeGuard.place(folder);
+            return file.end();
+        } catch (IOException e) {
+            LOG.warn("the journal keeps its old files, and tries again to replace them later: {}", e.getMessage());
+            return -1;
+        }
+    }
+
+    private static long bytesOf(GroupLog.Part part) {
+        EntryIndex entries = part.entries();
+        return LongStream.rangeClosed(entries.first(), entries.last())
+                .map(index -> Batch.ENTRY_BYTES + entries.placeOf(index).length())
+                .sum();
     }
 
     private long batchCount() {
@@ -150,9 +197,9 @@ final class Rewrite {
         List<Path> older;
         try (var paths = Files.list(folder)) {
             older = paths.filter(one -> JournalFile.numberOf(one) > 0 && JournalFile.numberOf(one) <= number)
-                    .sorted(Comparator.reverseOrder()) // a version that does not know this file then finds a gap
                     .toList();
         }
+        DurableDirectory.force(folder); // the name of the complete file
         for (Path one : older) {
             Files.delete(one);
         }

@@ -34,13 +34,14 @@ class OldFilesTest {
 
     private long nowMs = System.currentTimeMillis();
     private int prepareAfterBytes;
+    private FileWork.Disk disk = () -> Long.MAX_VALUE;
     private Journal journal;
 
     @BeforeEach
     void open() throws IOException {
         JournalSettings settings = new JournalSettings(
                 FILE_BYTES, prepareAfterBytes, FILES, 0, 100_000, Duration.ofSeconds(RETENTION_SECONDS), () -> nowMs);
-        journal = Journal.open(folder, settings, Runnable::run);
+        journal = Journal.open(folder, settings, new FileWork(Runnable::run, () -> disk.freeBytes()));
         for (UUID group : List.of(A, B)) {
             GroupLog log = journal.group(group);
             log.open(Math.max(0, log.start()), 1);
@@ -258,12 +259,59 @@ class OldFilesTest {
                 Files.write(file, before.get(file));
             }
             Files.writeString(Path.of(rewritten + Rewrite.INCOMPLETE), "xxx");
+            DowngradeGuard.place(folder);
             open();
 
+            assertThat(folder.resolve(DowngradeGuard.NAME)).doesNotExist();
             assertThat(filesWith("xxx")).containsExactly(rewritten);
             assertThat(read(A, 1)).startsWith("1x");
             assertThat(read(A, 9)).startsWith("9x");
         }
+    }
+
+    @Test
+    void shouldMakeEarlierVersionsRefuseAnUnfinishedRewrite() throws IOException {
+        write(A, "needed");
+        Path guard = folder.resolve(DowngradeGuard.NAME);
+        Path obstacle = JournalFile.newPath(folder, 1, 0).resolve("cannot be deleted");
+        Files.createDirectories(obstacle);
+
+        assertThatThrownBy(() -> pass(RETENTION_SECONDS)).isInstanceOf(IOException.class);
+
+        assertThat(guard).exists();
+        try (JournalFile first = JournalFile.open(guard, guard)) {
+            assertThatThrownBy(() -> new JournalRecovery(List.of(first), journal).run(-1))
+                    .hasMessageContaining("a newer version has written it");
+        }
+        Files.delete(obstacle);
+        restart();
+        assertThat(read(A, 1)).isEqualTo("needed");
+        assertThat(guard).doesNotExist();
+    }
+
+    @Test
+    void shouldPostponeARewriteWhileTheDiskIsTooFullOrFails() throws IOException {
+        write(B, "needed");
+        writeWithCheckpoint(A, SECRET);
+
+        disk = () -> FILE_BYTES;
+        pass(RETENTION_SECONDS);
+        assertThat(filesWith(SECRET)).isNotEmpty();
+        disk = () -> {
+            throw new IOException("No space left on device");
+        };
+        pass(RETENTION_SECONDS);
+        write(B, "later");
+        assertThat(files()).noneMatch(file -> file.toString().endsWith(Rewrite.INCOMPLETE));
+
+        disk = () -> Long.MAX_VALUE;
+        pass(60);
+
+        assertThat(filesWith(SECRET)).isEmpty();
+        assertThat(folder.resolve(DowngradeGuard.NAME)).doesNotExist();
+        restart();
+        assertThat(read(B, 1)).isEqualTo("needed");
+        assertThat(read(B, 2)).isEqualTo("later");
     }
 
     @Test
