@@ -4,6 +4,8 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.internal.v1.RecordRequestsCommand;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.request.ApiService;
@@ -20,14 +22,21 @@ import io.holdfast.v1.StartScrubRequest;
 import io.holdfast.v1.StartScrubResponse;
 import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Starts the scrubber and adds its service to the server. */
 public final class ScrubServices implements AutoCloseable {
+    private static final Duration EVENT_INTERVAL = Duration.ofSeconds(5);
+
     private final NodeContext node;
     private final Scrubber scrubber;
+    private final Future<?> reporting;
 
     /** @param journal empty while the shared engine does not run */
     public ScrubServices(
@@ -46,13 +55,30 @@ public final class ScrubServices implements AutoCloseable {
                 () -> scrubber.status().finishedMs());
         registry.register("holdfast.scrub.checked.bytes", (Gauge<Long>)
                 () -> scrubber.status().bytesChecked());
-        registry.register("holdfast.journal.damaged.files", (Gauge<Long>)
-                () -> journal.get().map(JournalHealth::damagedFiles).orElse(0L));
+        LongSupplier damagedFiles =
+                () -> journal.get().map(JournalHealth::damagedFiles).orElse(0L);
+        registry.register("holdfast.journal.damaged.files", (Gauge<Long>) damagedFiles::getAsLong);
+        JournalEvents events = new JournalEvents(node.state().nodeId(), damagedFiles, this::recordEvent);
+        long intervalMs = EVENT_INTERVAL.toMillis();
+        reporting = node.timer()
+                .scheduleWithFixedDelay(
+                        () -> node.executor().execute(events::report), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
         node.api()
                 .add(ApiService.of(ScrubServiceGrpc.getServiceDescriptor())
                         .unary(ScrubServiceGrpc.getGetScrubStatusMethod(), this::getStatus)
                         .unary(ScrubServiceGrpc.getStartScrubMethod(), this::start)
                         .build());
+    }
+
+    /** Uses the command for administrative requests, because each feature level has it, and it takes any text. */
+    private CompletableFuture<?> recordEvent(String text) {
+        return node.metadata()
+                .submit(
+                        MetadataCommand.newBuilder()
+                                .setRecordRequests(
+                                        RecordRequestsCommand.newBuilder().addPermitted(text))
+                                .build(),
+                        EVENT_INTERVAL);
     }
 
     private CompletableFuture<GetScrubStatusResponse> getStatus(RequestContext context, GetScrubStatusRequest request) {
@@ -112,6 +138,7 @@ public final class ScrubServices implements AutoCloseable {
 
     @Override
     public void close() {
+        reporting.cancel(false);
         scrubber.close();
     }
 }

@@ -76,7 +76,10 @@ public final class Journal implements Closeable {
 
     /** @param executor runs the {@link FileWork} */
     static Journal open(Path folder, JournalSettings settings, Executor executor) throws IOException {
-        return open(folder, settings, new FileWork(executor, () -> Files.getFileStore(folder).getUsableSpace()));
+        return open(
+                folder,
+                settings,
+                new FileWork(executor, () -> Files.getFileStore(folder).getUsableSpace()));
     }
 
     static Journal open(Path folder, JournalSettings settings, FileWork work) throws IOException {

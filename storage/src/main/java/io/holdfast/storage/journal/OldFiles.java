@@ -163,7 +163,8 @@ final class OldFiles implements Closeable {
             return false;
         }
         long nextSequence = files.higherEntry(last).getValue().firstSequence();
-        Rewrite begun = new Rewrite(folder, files.headMap(last, true), nextSequence, 2 * settings.fileBytes(), needing(last));
+        Rewrite begun =
+                new Rewrite(folder, files.headMap(last, true), nextSequence, 2 * settings.fileBytes(), needing(last));
         rewrite = begun;
         waitingSinceMs = JournalFile.NEVER;
         work.add(() -> begun.run(work));

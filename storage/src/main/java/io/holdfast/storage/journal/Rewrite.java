@@ -45,7 +45,12 @@ final class Rewrite {
      * @param nextSequence the first sequence of the file after them
      * @param reservedBytes free space that it leaves to the writer of the journal
      */
-    Rewrite(Path folder, SortedMap<Long, JournalFile> replaced, long nextSequence, long reservedBytes, Collection<GroupLog> needing) {
+    Rewrite(
+            Path folder,
+            SortedMap<Long, JournalFile> replaced,
+            long nextSequence,
+            long reservedBytes,
+            Collection<GroupLog> needing) {
         this.folder = folder;
         this.replaced = new TreeMap<>(replaced);
         this.nextSequence = nextSequence;
