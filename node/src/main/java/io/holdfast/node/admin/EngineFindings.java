@@ -70,7 +70,7 @@ final class EngineFindings {
             return Optional.of(finding(
                     "node " + node.getNodeId() + " has " + node.getBusyReplicas()
                             + " busy partitions, but Ratis can keep only " + node.getOpenMax()
-                            + " open, and would refuse to activate more",
+                            + " open, so the move would not finish",
                     "write to fewer partitions, add nodes, or raise partitions.open-max"));
         }
         if (target == PartitionEngine.PARTITION_ENGINE_SHARED && node.getDiskFreeBytes() < node.getJournalBytesMax()) {
@@ -93,8 +93,11 @@ final class EngineFindings {
             waits.add(finding(
                     "for a minute, the nodes have not handed over "
                             + partitions(begun.isEmpty() ? progress.remaining() : begun),
-                    "look for a replica that is behind, or a partition without a leader, with holdfast cluster status --replicas, and read the logs of the"
-                            + " nodes; to turn round: holdfast cluster engine "
+                    "look for a replica that is behind, or a partition without a leader, with holdfast cluster status --replicas"
+                            + (progress.target() == PartitionEngine.PARTITION_ENGINE_RATIS
+                                    ? "; raise partitions.open-max if a node has that many active partitions"
+                                    : "")
+                            + "; read the logs of the nodes; to turn round: holdfast cluster engine "
                             + Engines.name(other(progress.target()))));
         }
         return waits;

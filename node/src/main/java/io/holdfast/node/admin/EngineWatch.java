@@ -11,7 +11,6 @@ import io.holdfast.node.placement.EngineProgress;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.v1.EngineLoad;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -49,8 +48,7 @@ final class EngineWatch implements AutoCloseable {
             waiting += replica.entries().awaitsTurn() ? 1 : 0;
         }
         writes.sample(highWatermarks, now);
-        int open = count(state.openReplicas(), PartitionEngine.PARTITION_ENGINE_RATIS);
-        strain.add(new RatisStrain.Sample(open, writes.count(now), waiting));
+        strain.add(new RatisStrain.Sample(state.openOnRatis(), writes.count(now), waiting));
         move.observe(EngineProgress.of(state), now);
     }
 
@@ -77,12 +75,7 @@ final class EngineWatch implements AutoCloseable {
     }
 
     private int replicasOn(PartitionEngine engine) {
-        return count(state.replicas().values(), engine);
-    }
-
-    private int count(Collection<PartitionReplica> replicas, PartitionEngine engine) {
-        return (int)
-                replicas.stream().filter(replica -> runsOn(replica, engine)).count();
+        return (int) state.replicas().values().stream().filter(replica -> runsOn(replica, engine)).count();
     }
 
     private static boolean runsOn(PartitionReplica replica, PartitionEngine engine) {

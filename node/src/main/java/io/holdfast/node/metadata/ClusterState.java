@@ -39,6 +39,8 @@ public final class ClusterState {
     private final Map<GroupId, PartitionReplica> replicas = new ConcurrentHashMap<>();
     /** The replicas that are open. */
     private final Set<PartitionReplica> open = ConcurrentHashMap.newKeySet();
+    /** Those of them that run on Ratis. A replica changes its engine only while it is closed. */
+    private final Set<PartitionReplica> openOnRatis = ConcurrentHashMap.newKeySet();
 
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
     private final DamagedReplicas damaged;
@@ -182,7 +184,7 @@ public final class ClusterState {
     public void removeReplica(GroupId group) {
         PartitionReplica removed = replicas.remove(group);
         if (removed != null) {
-            open.remove(removed);
+            closed(removed);
         }
         leaders.remove(group);
         damaged.remove(group);
@@ -199,10 +201,19 @@ public final class ClusterState {
 
     public void opened(PartitionReplica replica) {
         open.add(replica);
+        if (!replica.hasSharedLog()) {
+            openOnRatis.add(replica);
+        }
     }
 
     public void closed(PartitionReplica replica) {
         open.remove(replica);
+        openOnRatis.remove(replica);
+    }
+
+    /** Number of open local replicas that run on Ratis. */
+    public int openOnRatis() {
+        return openOnRatis.size();
     }
 
     /** The open local replicas; a live view. It may or may not include a replica that is just being opened or closed. */

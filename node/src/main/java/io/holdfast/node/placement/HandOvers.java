@@ -53,6 +53,7 @@ public final class HandOvers {
     private final MetadataClient metadata;
     private final NodeChannels channels;
     private final Executor movers;
+    private final Set<GroupId> opening = ConcurrentHashMap.newKeySet();
     private final Set<GroupId> releasing = ConcurrentHashMap.newKeySet();
     /** The undecided hand-overs of this node's partitions, as of {@link #version}. */
     private final Map<GroupId, Long> begun = new HashMap<>();
@@ -85,11 +86,13 @@ public final class HandOvers {
                 return;
             }
             WantedGroup wanted = WantedGroup.of(image, group);
-            if (isReadyToLead(replica.group(), wanted)) {
+            if (isReadyToLead(replica.group(), wanted) && seals.hasRoomFor(replica)) {
                 led.put(group, handOver);
                 movers.execute(() -> lead(replica, handOver, wanted));
-            } else {
+            } else if (replica.isOpen()) {
                 activateIfFirst(replica);
+            } else if (isFirst(group) && opening.add(group)) {
+                movers.execute(() -> open(replica));
             }
         });
     }
@@ -111,9 +114,25 @@ public final class HandOvers {
         led.keySet().retainAll(begun.keySet());
     }
 
+    private boolean isFirst(GroupId group) {
+        return state.placement(group).indexOf(state.nodeId()) == 0;
+    }
+
     private void activateIfFirst(PartitionReplica replica) {
-        if (state.placement(replica.group().group()).indexOf(state.nodeId()) == 0) {
+        if (isFirst(replica.group().group())) {
             replica.activate();
+        }
+    }
+
+    private void open(PartitionReplica replica) {
+        GroupId group = replica.group().group();
+        try {
+            seals.openToLeave(replica);
+            replica.activate();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("{} cannot be opened for its hand-over: {}", group, e.getMessage());
+        } finally {
+            opening.remove(group);
         }
     }
 

@@ -86,10 +86,6 @@ public final class GroupHosts {
         return shared != null && onRatis.isEmpty();
     }
 
-    boolean isAllRatis() {
-        return onShared.isEmpty();
-    }
-
     /** The host of an engine. It keeps running until the group has left it. */
     synchronized GroupHost use(GroupId group, PartitionEngine engine) throws IOException {
         GroupHost host = engine == PARTITION_ENGINE_SHARED ? startShared() : ratis;

@@ -103,18 +103,12 @@ public final class LocalReplicas {
 
     /** The share of the limit for open replicas that is in use. At 1, this node activates no more partitions itself. */
     double openLoad() {
-        return (double) openOnRatis() / openMax;
+        return (double) state.openOnRatis() / openMax;
     }
 
-    private long openOnRatis() {
-        if (hosts.isAllRatis()) {
-            return state.openReplicas().size();
-        }
-        return hosts.isAllShared()
-                ? 0
-                : state.openReplicas().stream()
-                        .filter(replica -> !replica.hasSharedLog())
-                        .count();
+    /** Whether Ratis may open another replica. The limit for peers is higher, so that groups in use keep all their members. */
+    boolean hasRoomOnRatis(boolean forPeer) {
+        return openLoad() < (forPeer ? PEERS_SHARE : 1);
     }
 
     /**
@@ -170,8 +164,7 @@ public final class LocalReplicas {
     /**
      * Opens a replica if it is closed.
      *
-     * @throws Refusal if it is sealed, or too many are open. The limit for requests of peers is higher than that for this node's own, so that groups in use
-     *     keep all their members
+     * @throws Refusal if it is sealed, or too many are open
      */
     void open(PartitionReplica replica, boolean forPeer) throws IOException {
         if (seals.containsKey(replica.group().group())) {
@@ -180,12 +173,12 @@ public final class LocalReplicas {
                     "try again in a moment: the partition moves to another engine",
                     SEALED_RETRY_AFTER);
         }
-        if (!replica.isOpen() && !replica.hasSharedLog() && openLoad() >= (forPeer ? PEERS_SHARE : 1)) {
+        if (!replica.isOpen() && !replica.hasSharedLog() && !hasRoomOnRatis(forPeer)) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED,
                     "use fewer partitions at the same time, or add nodes: node " + state.nodeId()
                             + " has reached its limit with "
-                            + openOnRatis()
+                            + state.openOnRatis()
                             + " open partitions",
                     RETRY_AFTER);
         }

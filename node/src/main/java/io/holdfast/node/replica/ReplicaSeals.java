@@ -52,10 +52,21 @@ public final class ReplicaSeals {
         return replicas.seals().containsKey(group);
     }
 
+    /** Whether this node should lead the hand-over of a replica now. The new engine opens it at once, and Ratis has a limit. */
+    public boolean hasRoomFor(PartitionReplica replica) {
+        return !replica.hasSharedLog() || replicas.hasRoomOnRatis(false);
+    }
+
+    /** Opens a hibernated replica for its hand-over, with the higher limit for peers. Otherwise it could not leave a node that is full. */
+    public void openToLeave(PartitionReplica replica) throws IOException {
+        replicas.open(replica, true);
+    }
+
     /**
      * Seals a replica, if it is a member and has applied its whole log, which ends with this entry.
      *
      * @return whether the replica is sealed for this hand-over, at this entry
+     * @throws IOException also if the other engine cannot take the replica. The partition must then stay where it is
      */
     public boolean seal(PartitionReplica replica, long handOver, EntryId end) throws IOException {
         ReplicatedGroup handle = replica.group();
@@ -74,9 +85,18 @@ public final class ReplicaSeals {
                     || !handle.logEnd().equals(end)) {
                 return false;
             }
-            hosts.prepareFor(state.targetEngine()); // if the target cannot start here, the partition must stay
+            prepareOtherEngine(replica);
             replicas.hibernate(replica, handOver);
             return isSealed(group) && handle.logEnd().equals(end);
+        }
+    }
+
+    /** This node's metadata may not show the target yet. */
+    private void prepareOtherEngine(PartitionReplica replica) throws IOException {
+        if (!replica.hasSharedLog()) {
+            hosts.prepareFor(PartitionEngine.PARTITION_ENGINE_SHARED);
+        } else if (!replicas.hasRoomOnRatis(true)) {
+            throw new IOException("node " + state.nodeId() + " has reached partitions.open-max");
         }
     }
 

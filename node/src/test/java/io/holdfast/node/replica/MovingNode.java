@@ -43,7 +43,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** The replicas of a node with both engines. Closing it takes no checkpoint, as if the process had ended. */
-final class MovingNode implements Closeable {
+public final class MovingNode implements Closeable {
     private static final Duration ELECTION = Duration.ofMillis(300);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -55,11 +55,11 @@ final class MovingNode implements Closeable {
     private Step failing;
     private boolean hasAdopted;
 
-    final NodeIdentity identity;
-    final ClusterState state;
+    public final NodeIdentity identity;
+    public final ClusterState state;
     final GroupHosts hosts;
-    final LocalReplicas replicas;
-    final ReplicaSeals seals;
+    public final LocalReplicas replicas;
+    public final ReplicaSeals seals;
 
     /** Where a release fails. */
     enum Step {
@@ -70,6 +70,10 @@ final class MovingNode implements Closeable {
 
     /** Starts the node, without metadata, and opens the replicas that were open. */
     MovingNode(Path folder, PartitionEngine formedWith) throws IOException {
+        this(folder, formedWith, 10);
+    }
+
+    public MovingNode(Path folder, PartitionEngine formedWith, int openMax) throws IOException {
         this.folder = folder;
         tables = StateTables.open(folder.resolve("state"), folder.resolve("native"));
         identity = NodeIdentity.open(
@@ -87,7 +91,7 @@ final class MovingNode implements Closeable {
                 null);
         hosts = new GroupHosts(new FailingHost(raft), new Shared(), formedWith, true, identity.replicas());
         PartitionHost partitions = partitions();
-        replicas = new LocalReplicas(hosts, partitions, identity, state, 10, new NoActivator());
+        replicas = new LocalReplicas(hosts, partitions, identity, state, openMax, new NoActivator());
         seals = new ReplicaSeals(replicas, hosts, partitions, identity, state);
         List<PartitionReplica> interrupted = replicas.restore();
         raft.start();
@@ -120,6 +124,17 @@ final class MovingNode implements Closeable {
                         new ConsumerGroupResources(new ImageTopics(state), timer, 100),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
                 new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
+    }
+
+    /** Opens a replica without other members, whatever the limit. Returns when it leads, and has applied its log. */
+    public ReplicatedGroup lead(GroupId group) throws InterruptedException {
+        replicas.reopen(state.replica(group));
+        ReplicatedGroup handle = state.replica(group).group();
+        while (!handle.isReadyLeader() || handle.appliedIndex() != handle.logEnd().index()) {
+            handle.elect();
+            Thread.sleep(20);
+        }
+        return handle;
     }
 
     /** @param step null for none */

@@ -168,6 +168,16 @@ class ReplicaSealsTest {
     }
 
     @Test
+    void shouldStartTheNewEngineBeforeItsSealEvenIfItsMetadataAreBehind() throws Exception {
+        metadata.setTarget(PARTITION_ENGINE_SHARED);
+        long handOver = metadata.begin(group, PARTITION_ENGINE_SHARED);
+
+        assertThat(node.seals.seal(replica(), handOver, settledEnd())).isTrue();
+
+        assertThat(node.runsSharedEngine()).isTrue();
+    }
+
+    @Test
     void shouldBeLeftBehindOnlyIfThePartitionHasMovedWithoutItsSeal() throws Exception {
         metadata.end(group, seal(PARTITION_ENGINE_SHARED), true);
         publish();
