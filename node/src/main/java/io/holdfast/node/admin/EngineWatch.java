@@ -75,7 +75,9 @@ final class EngineWatch implements AutoCloseable {
     }
 
     private int replicasOn(PartitionEngine engine) {
-        return (int) state.replicas().values().stream().filter(replica -> runsOn(replica, engine)).count();
+        return (int) state.replicas().values().stream()
+                .filter(replica -> runsOn(replica, engine))
+                .count();
     }
 
     private static boolean runsOn(PartitionReplica replica, PartitionEngine engine) {

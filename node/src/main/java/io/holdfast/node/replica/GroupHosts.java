@@ -28,6 +28,8 @@ public final class GroupHosts {
     private final Set<GroupId> onShared = ConcurrentHashMap.newKeySet();
     /** Null while it does not run. Changed under this object's lock. */
     private volatile @Nullable GroupHost shared;
+    /** Whether the shared engine's files may be deleted in part. Under this object's lock. */
+    private boolean isRemovalUnfinished;
 
     /** An engine that runs only while it is needed. */
     public interface OnDemand {
@@ -96,6 +98,7 @@ public final class GroupHosts {
     private GroupHost startShared() throws IOException {
         GroupHost running = shared;
         if (running == null) {
+            finishRemoval();
             running = sharedEngine.start();
             shared = running;
         }
@@ -126,9 +129,17 @@ public final class GroupHosts {
     public synchronized void prepareFor(PartitionEngine target) throws IOException {
         if (target == PARTITION_ENGINE_SHARED) {
             startShared();
-        } else if (shared != null && onShared.isEmpty()) {
+        } else if (onShared.isEmpty()) {
+            isRemovalUnfinished |= shared != null;
             shared = null;
+            finishRemoval();
+        }
+    }
+
+    private void finishRemoval() throws IOException {
+        if (isRemovalUnfinished) {
             sharedEngine.remove();
+            isRemovalUnfinished = false;
         }
     }
 }

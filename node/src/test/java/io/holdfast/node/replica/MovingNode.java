@@ -130,7 +130,8 @@ public final class MovingNode implements Closeable {
     public ReplicatedGroup lead(GroupId group) throws InterruptedException {
         replicas.reopen(state.replica(group));
         ReplicatedGroup handle = state.replica(group).group();
-        while (!handle.isReadyLeader() || handle.appliedIndex() != handle.logEnd().index()) {
+        while (!handle.isReadyLeader()
+                || handle.appliedIndex() != handle.logEnd().index()) {
             handle.elect();
             Thread.sleep(20);
         }
