@@ -34,7 +34,10 @@ final class PayloadReader {
                     return payload;
                 }
                 if (id.index() >= segments.payloadsFrom()) {
-                    throw new DamagedLogException("no frame of " + id + " in partition " + segments.identity());
+                    if (!wasTrimmed(id, current, retired)) {
+                        throw new DamagedLogException("no frame of " + id + " in partition " + segments.identity());
+                    }
+                    segments.lacksPayload(id.index());
                 }
             } catch (ClosedChannelException e) {
                 if (current == segments.current() && retired == segments.retired()) {
@@ -45,6 +48,25 @@ final class PayloadReader {
             throw new PayloadGoneException("partition " + segments.identity() + " has no frame of " + id
                     + " any more: its records were trimmed or compacted");
         }
+    }
+
+    /**
+     * Whether segments were deleted, and the entry comes before all batches that remain. The first index of a segment does not tell that: it
+     * can be that of an entry which was replaced by one in the segment before.
+     */
+    private boolean wasTrimmed(FrameId id, List<Segment> current, List<Segment> retired) throws IOException {
+        boolean hasLaterBatches = false;
+        for (List<Segment> some : List.of(current, retired)) {
+            for (Segment segment : some) {
+                if (segment.index().count() > 0) {
+                    if (segment.index().get(0).raftIndex() <= id.index()) {
+                        return false;
+                    }
+                    hasLaterBatches = true;
+                }
+            }
+        }
+        return hasLaterBatches && segments.payloadsFrom() > 0;
     }
 
     /** Null if no segment has the frame. */

@@ -64,6 +64,11 @@ final class SegmentList implements Closeable {
         return payloadsFrom;
     }
 
+    /** Records that the frame of this Raft index was in a deleted segment. */
+    synchronized void lacksPayload(long index) {
+        payloadsFrom = Math.max(payloadsFrom, index + 1);
+    }
+
     /** Adds an empty segment at the end. */
     Segment create(long id, long firstIndex) throws IOException {
         Segment created = Segment.create(directory, identity, new SegmentName(id, 0), firstIndex, -1);

@@ -71,6 +71,12 @@ public final class SegmentRewrite {
         // Frames without accepted batches may follow the last frame that the index names.
         int next = all.indexOf(group.get(group.size() - 1)) + 1;
         long highest = next < all.size() ? all.get(next).firstIndex() - 1 : appliedIndex;
+        for (Segment source : group) { // the next segment can begin lower, with an entry that was replaced
+            long count = source.index().count();
+            if (count > 0) {
+                highest = Math.max(highest, source.index().get(count - 1).raftIndex());
+            }
+        }
         return new SegmentRewrite(segments.directory(), segments.identity(), group, highest);
     }
 

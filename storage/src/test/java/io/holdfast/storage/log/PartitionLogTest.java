@@ -1,5 +1,7 @@
 package io.holdfast.storage.log;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -518,6 +520,40 @@ class PartitionLogTest {
             for (long index = one.payloadsFrom(); index <= 200; index++) {
                 assertThat(one.readPayload(new FrameId(index, 1)).remaining()).isPositive();
             }
+        }
+    }
+
+    /** The second segment begins with an entry that replaced the first one, and recovery cuts that off. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSayThatThePayloadOfAReturnedEntryIsGone(boolean isCompacted) throws Exception {
+        FrameId returned = new FrameId(1, 1);
+        ByteBuffer large = Batches.of("x".repeat((int) SMALL.segmentBytesMax()));
+        PartitionLog crashed = open(LogCheckpoint.EMPTY);
+        crashed.write(returned, large).get();
+        crashed.truncate(1);
+        crashed.write(new FrameId(1, 2), Batches.of("replacement")).get();
+        crashed.close();
+        PartitionLog log = open(LogCheckpoint.EMPTY, returned);
+        log.apply(returned, 10, List.of(Batches.whole(large)));
+        FrameId next = append(log, 2, "next");
+
+        if (isCompacted) {
+            removeAndRewriteAll(log, 1);
+        } else {
+            log.trim(1);
+        }
+        LogCheckpoint checkpoint = checkpoint(log);
+        log.checkpointStored();
+
+        if (isCompacted) { // otherwise a remaining batch of the entry would pass for its payload
+            assertThat(log.payloadsFrom()).isEqualTo(2);
+        }
+        for (PartitionLog one : List.of(log, open(checkpoint))) {
+            assertThatThrownBy(() -> one.readPayload(returned)).isInstanceOf(PayloadGoneException.class);
+            assertThat(one.payloadsFrom()).isEqualTo(2);
+            assertThat(one.readPayload(next)).isEqualTo(Batches.of("next"));
+            assertThatThrownBy(() -> one.readPayload(new FrameId(3, 1))).isInstanceOf(DamagedLogException.class);
         }
     }
 
