@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.engine.member.Message;
@@ -7,7 +8,6 @@ import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.engine.member.Written;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.journal.Journal;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -62,15 +62,14 @@ final class GroupLoop implements Closeable {
     private final Consumer<IOException> onDiskFailure;
     private final Executor callers;
     private final ApplyQueue applyQueue;
-    private final SmallPortions smallPortions = new SmallPortions(System::nanoTime);
+    private final SmallPortions smallPortions;
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final Runnable wakeUp;
     private final Map<GroupId, OpenGroup> groups = new HashMap<>();
     private final Map<GroupId, GroupView> ledViews = new ConcurrentHashMap<>();
     private Map<GroupId, OpenGroup> touched = new LinkedHashMap<>();
     private List<Runnable> afterFlush = new ArrayList<>();
-    /** Netty keeps buffers ready for a thread of this class. */
-    private final Thread thread = new FastThreadLocalThread(this::run, "partition-loop");
+    private final Thread thread;
 
     private final SplittableRandom random = new SplittableRandom();
     private final Conditions conditions = new Conditions(this::answer);
@@ -89,12 +88,15 @@ final class GroupLoop implements Closeable {
             Journal journal,
             Timing timing,
             NodeLinks links,
+            SmallPortions smallPortions,
             Task upkeep,
             Consumer<IOException> onDiskFailure,
             Executor callers) {
         this.journal = journal;
         this.timing = timing;
         this.links = links;
+        this.smallPortions = smallPortions;
+        this.thread = new LoopThread(this::run, callers);
         this.upkeep = upkeep;
         this.onDiskFailure = onDiskFailure;
         this.callers = callers;

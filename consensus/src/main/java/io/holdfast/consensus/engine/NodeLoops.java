@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.holdfast.consensus.engine.MessageFormat.Addressed;
 import io.holdfast.consensus.engine.member.Message.Leading;
 import io.holdfast.consensus.raft.GroupId;
@@ -18,6 +19,7 @@ final class NodeLoops {
     private final LoopChoice choice;
     private final KnownNodes nodes = new KnownNodes();
     private final List<GroupLoop> loops = new CopyOnWriteArrayList<>();
+    private final AtomicInteger pauses = new AtomicInteger();
 
     NodeLoops(LoopChoice choice) {
         this.choice = choice;
@@ -25,6 +27,11 @@ final class NodeLoops {
 
     KnownNodes nodes() {
         return nodes;
+    }
+
+    /** For one loop. They pause together. */
+    SmallPortions newSmallPortions() {
+        return new SmallPortions(System::nanoTime, pauses);
     }
 
     /** Adds the next loop. All are added before the first connection is accepted. */

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.holdfast.consensus.WakeUps;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -28,15 +29,17 @@ final class SmallPortions {
     private final LongSupplier nanos;
     private final Queue<Portion> awaited = new ArrayDeque<>();
     private final Queue<Portion> others = new ArrayDeque<>();
+    private final AtomicInteger pauses;
     private long spentNanos;
-    private int pauses;
 
-    SmallPortions(LongSupplier nanos) {
+    /** @param pauses the same for all loops of a node */
+    SmallPortions(LongSupplier nanos, AtomicInteger pauses) {
+        this.pauses = pauses;
         this.nanos = nanos;
     }
 
     void add(Portion portion) {
-        if (pauses > 0) {
+        if (pauses.get() > 0) {
             portion.handOver();
         } else {
             (portion.isAwaited() ? awaited : others).add(portion);
@@ -44,16 +47,16 @@ final class SmallPortions {
     }
 
     /**
-     * Leaves all entries to the workers until {@link #resume}. A replica that copies a checkpoint waits for the loop under its state lock,
+     * Leaves the entries of all loops to the workers until {@link #resume}. A replica that copies a checkpoint waits for the loop under its state lock,
      * and what follows the result of an entry may ask any replica.
      */
     void pause() {
-        pauses++;
+        pauses.incrementAndGet();
         handOverAll();
     }
 
     void resume() {
-        pauses--;
+        pauses.decrementAndGet();
     }
 
     /** Applies the portions for which callers wait. Returns false if there were none. */
@@ -81,7 +84,7 @@ final class SmallPortions {
         }
         WakeUps.together(() -> {
             long began = nanos.getAsLong() - spentNanos;
-            while (spentNanos < NANOS_PER_TURN && !portions.isEmpty()) {
+            while (spentNanos < NANOS_PER_TURN && pauses.get() == 0 && !portions.isEmpty()) {
                 Portion next = portions.remove();
                 if (!next.tryApply()) {
                     next.handOver();

@@ -1,5 +1,7 @@
 package io.holdfast.consensus.proposal;
 
+import java.util.concurrent.Executor;
+import io.holdfast.consensus.LoopThread;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.holdfast.consensus.Refusal;
@@ -183,8 +185,13 @@ public final class EntryBatcher implements EntryProposer {
         tryProposeAppends();
     }
 
-    /** Proposes as many entries as the limits allow. Returns false if it proposed none. */
+    /** Proposes as many entries as the limits allow. Returns false if it proposed none. A {@link LoopThread} decides no command. */
     private boolean tryProposeAppends() {
+        Executor workers = LoopThread.workers();
+        if (workers != null && !appends.isEmpty() && !onlyQueues()) {
+            workers.execute(this::proposeAppends);
+            return false;
+        }
         boolean proposed = false;
         while (true) {
             List<Pending> batches;
@@ -210,7 +217,7 @@ public final class EntryBatcher implements EntryProposer {
                 batches = takeAppends(entryBytesMax);
             }
             List<Proposal> commands = new ArrayList<>();
-            CompletableFuture<PartitionReply> reply = propose(batches, commands, areSmall(batches));
+            CompletableFuture<PartitionReply> reply = propose(batches, commands, workers == null && areSmall(batches));
             if (reply.isDone()) {
                 // Refused at once. The loop continues with the next entry, because recursion could overflow the stack.
                 reply.whenComplete((answer, failure) -> finish(batches, commands, answer, failure));

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,7 +47,7 @@ class ApplicationTest {
                     log,
                     new Proposals(Runnable::run),
                     queue,
-                    new SmallPortions(() -> 0),
+                    new SmallPortions(() -> 0, new AtomicInteger()),
                     () -> touched.add(this));
         }
     }

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.WakeUps;
@@ -11,7 +12,8 @@ class SmallPortionsTest {
     private final List<String> events = new ArrayList<>();
     private final Runnable wakeConnection = () -> events.add("wake");
     private long nowNanos;
-    private final SmallPortions portions = new SmallPortions(() -> nowNanos);
+    private final AtomicInteger pauses = new AtomicInteger();
+    private final SmallPortions portions = new SmallPortions(() -> nowNanos, pauses);
 
     @Test
     void shouldApplyWhatCallersAwaitFirstAndWakeThemOnce() {
@@ -54,6 +56,20 @@ class SmallPortionsTest {
         portions.finishTurn();
 
         assertThat(events).containsExactly("worker a", "worker b", "c");
+    }
+
+    @Test
+    void shouldApplyNothingWhileAReplicaOfAnotherLoopCopies() {
+        SmallPortions otherLoop = new SmallPortions(() -> nowNanos, pauses);
+        add("a", true, 1);
+        otherLoop.pause();
+        add("b", false, 1);
+        portions.finishTurn();
+        otherLoop.resume();
+        add("c", false, 1);
+        portions.finishTurn();
+
+        assertThat(events).containsExactlyInAnyOrder("worker a", "worker b", "c");
     }
 
     private void add(String name, boolean isAwaited, long nanos) {

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.proposal;
 
+import io.holdfast.consensus.LoopThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -139,6 +140,37 @@ class EntryBatcherTest {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
         builder.add(new LogRecord(1, null, new byte[bytes], List.of()));
         return new BatchAppend(builder.build(), new BatchAppend.Sequence(7, 0, sequence), BatchAppend.Terms.NONE);
+    }
+
+    /** A decision can read from disk, and wait for the state lock. */
+    @Test
+    void shouldLeaveTheDecisionOfACommandToTheWorkersOfALoop() throws Exception {
+        List<Runnable> workers = new ArrayList<>();
+        batcher.changeEngine(EntryPacing.unlimited((task, delay) -> schedule(task)), true);
+        batcher.release();
+        batcher.append(batch(0));
+        batcher.append(batch(1));
+        completeOnALoop(0, workers);
+        assertThat(proposed).as("without a command, the loop continues").hasSize(2);
+        assertThat(workers).isEmpty();
+
+        batcher.append(batch(2));
+        commands.next = COMMAND;
+        completeOnALoop(1, workers);
+        assertThat(commands.hasRequests()).isTrue();
+
+        workers.forEach(Runnable::run);
+        assertThat(proposed).hasSize(3);
+        assertThat(commandsOf(2)).containsExactly(COMMAND);
+    }
+
+    private void completeOnALoop(int entry, List<Runnable> workers) throws InterruptedException {
+        PartitionReply reply = PartitionReply.newBuilder()
+                .addBatches(BatchReply.getDefaultInstance())
+                .build();
+        Thread loop = new LoopThread(() -> replies.get(entry).complete(reply), workers::add);
+        loop.start();
+        loop.join();
     }
 
     @Test

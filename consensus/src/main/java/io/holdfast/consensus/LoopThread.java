@@ -1,0 +1,24 @@
+package io.holdfast.consensus;
+
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread that runs many replicas, so code on it must not read from disk or wait for a state lock. Netty keeps buffers ready for a thread of
+ * this class.
+ */
+public final class LoopThread extends FastThreadLocalThread {
+    private final Executor workers;
+
+    /** @param workers run what could block */
+    public LoopThread(Runnable loop, Executor workers) {
+        super(loop, "partition-loop");
+        this.workers = workers;
+    }
+
+    /** The workers of the calling thread; null if it is no loop, and may block. */
+    public static @Nullable Executor workers() {
+        return Thread.currentThread() instanceof LoopThread loop ? loop.workers : null;
+    }
+}
