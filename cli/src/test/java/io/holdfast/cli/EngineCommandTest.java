@@ -54,6 +54,13 @@ class EngineCommandTest {
     }
 
     @Test
+    void shouldPlanWithTheJournalsOfAllLoops() throws Exception {
+        try (Node node = start("partitions.loops=3")) {
+            assertThat(output(node, "cluster", "engine", "shared", "--plan")).contains("each node needs 6 MiB");
+        }
+    }
+
+    @Test
     void shouldAskForTheEngine() {
         CommandRun none = CommandRun.of("cluster", "engine", "--plan");
         assertThat(none.code()).isEqualTo(Main.EXIT_USAGE);

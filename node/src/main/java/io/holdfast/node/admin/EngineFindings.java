@@ -77,7 +77,7 @@ final class EngineFindings {
             return Optional.of(finding(
                     "node " + node.getNodeId() + " has " + size(node.getDiskFreeBytes())
                             + " of free disk space, but its journal can take " + size(node.getJournalBytesMax()),
-                    "free space, or lower partitions.journal-size"));
+                    "free space, or lower partitions.journal-size or partitions.loops"));
         }
         return Optional.empty();
     }

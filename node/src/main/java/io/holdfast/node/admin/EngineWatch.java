@@ -64,7 +64,7 @@ final class EngineWatch implements AutoCloseable {
                 .setSharedReplicas(replicasOn(PartitionEngine.PARTITION_ENGINE_SHARED))
                 .setBusyReplicas(writes.count(System.nanoTime()))
                 .setOpenMax(config.openMax())
-                .setJournalBytesMax(2 * config.journalBytes())
+                .setJournalBytesMax(2 * config.journalBytes() * config.partitionLoops())
                 .setDiskFreeBytes(isFull ? 0 : disk.freeBytes())
                 .setOutgrown(outgrown())
                 .build();
