@@ -36,8 +36,8 @@ final class EngineCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "ENGINE",
-            description = "ratis: a Raft log for each partition. shared: one journal for all partitions of a node, for"
-                    + " many busy partitions.")
+            description = "ratis: a Raft log for each partition. shared: one journal, or a few, for all partitions of a"
+                    + " node, for many busy partitions.")
     @Nullable
     Engine engine;
 

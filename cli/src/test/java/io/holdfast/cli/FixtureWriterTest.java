@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -67,10 +68,19 @@ class FixtureWriterTest {
         write("ratis", "moved");
     }
 
+    /** A node with two journals is killed. */
+    @Test
+    void writeLoops() throws Exception {
+        write("shared", "loops");
+    }
+
     private void write(String engine, String end) throws Exception {
         String name = engine + "-" + end;
-        LocalCluster cluster =
-                LocalCluster.createOnFreePorts(folder.resolve(name), 1, List.of("partitions:", "  engine: " + engine));
+        List<String> settings = new ArrayList<>(List.of("partitions:", "  engine: " + engine));
+        if (end.equals("loops")) {
+            settings.add("  loops: 2");
+        }
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve(name), 1, settings);
         cluster.setClassPath(classPath);
         LocalNode node = cluster.node(1);
         node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092"));

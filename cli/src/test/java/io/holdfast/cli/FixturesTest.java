@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -51,6 +52,7 @@ class FixturesTest {
 
     @ParameterizedTest
     @MethodSource("directories")
+    @CsvSource("2, shared, loops")
     void shouldOpenADataDirectoryWhole(int level, String engine, String end) throws Exception {
         Path data = unzip(level, engine + "-" + end);
 

@@ -4,6 +4,6 @@ package io.holdfast.client;
 public enum Engine {
     /** Apache Ratis: a Raft log for each partition. */
     RATIS,
-    /** One journal for all partitions of a node. It serves many more busy partitions. */
+    /** The partitions of a node share one journal, or a few. It serves many more busy partitions. */
     SHARED
 }

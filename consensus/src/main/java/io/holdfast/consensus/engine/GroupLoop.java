@@ -1,7 +1,7 @@
 package io.holdfast.consensus.engine;
 
-import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.engine.member.Timing;

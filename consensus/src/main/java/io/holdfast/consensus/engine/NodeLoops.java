@@ -1,6 +1,5 @@
 package io.holdfast.consensus.engine;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.holdfast.consensus.engine.MessageFormat.Addressed;
 import io.holdfast.consensus.engine.member.Message.Leading;
 import io.holdfast.consensus.raft.GroupId;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The loops of a node, which other nodes see as one. Each loop has its own connections to them. But any connection can bring messages for

@@ -69,7 +69,8 @@ final class SharedHost implements GroupHost, Closeable {
                 .filter(id -> journal.group(id.uuid()).lastWithoutPayload(0) > 0)
                 .forEach(large::add);
         this.links = new NodeLinks(self, setup.clusterId(), loops.nodes(), setup.opener());
-        this.loop = new GroupLoop(journal, setup.timing(), links, loops.newSmallPortions(), this::keepUp, setup.onDiskFailure(), workers);
+        this.loop = new GroupLoop(
+                journal, setup.timing(), links, loops.newSmallPortions(), this::keepUp, setup.onDiskFailure(), workers);
         loop.start();
     }
 

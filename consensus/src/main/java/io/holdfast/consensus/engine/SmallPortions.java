@@ -1,10 +1,10 @@
 package io.holdfast.consensus.engine;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.holdfast.consensus.WakeUps;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**

@@ -1,9 +1,8 @@
 package io.holdfast.consensus.proposal;
 
-import java.util.concurrent.Executor;
-import io.holdfast.consensus.LoopThread;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.CommandSource;
 import io.holdfast.consensus.component.EntryProposer;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.holdfast.consensus.proposal;
 
-import io.holdfast.consensus.LoopThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.CommandSource;
 import io.holdfast.consensus.component.Proposal;
