@@ -55,6 +55,11 @@ final class Comparison {
             return (isKafkaClient() || !cluster().equals("kafka")) && !(isFlushing() && workload == Workload.READ);
         }
 
+        /** Kafka is warm from its loads without flushes. Ratis would need minutes to recover from a long load on many partitions. */
+        boolean warms() {
+            return !isFlushing() && !(system.equals("ratis") && workload.partitions() > 16);
+        }
+
         String name() {
             return workload.id() + "_" + client + "-" + system;
         }
@@ -79,8 +84,8 @@ final class Comparison {
         for (int round = 0; round <= Integer.parseInt(given.get("rounds")); round++) {
             Duration time = Duration.ofSeconds(Long.parseLong(given.get(round == 0 ? "warm" : "seconds")));
             for (Cell cell : List.copyOf(cells)) {
-                if (round == 0 && (cell.isFlushing() || cell.workload().partitions() > 16)) {
-                    continue; // these run the code that other loads have warmed
+                if (round == 0 && !cell.warms()) {
+                    continue;
                 }
                 LoadResult result = measure(cell, time);
                 System.out.println(round + " " + cell.name() + ": " + String.join("; ", result.summary()));
