@@ -89,8 +89,8 @@ partitions:
   # For the shared engine: number of threads that replicate partitions, at most 16. Each has its own journal. 0: one for every four
   # processors, at least 1 and at most 4. Nodes may have different values. A change affects only new replicas.
   loops: 0
-  # For the shared engine: size of the entries that a journal keeps. A replica that is further behind copies a checkpoint. A restart
-  # reads the whole journal. Under load, the journal can take twice this space. With the shared engine, raft.checkpoint-entries and
+  # For the shared engine: size of the entries that each journal keeps. A replica that is further behind copies a checkpoint. A restart
+  # reads the whole journal. Under load, each journal can take twice this space. With the shared engine, raft.checkpoint-entries and
   # raft.log-* apply only to the metadata group.
   journal-size: 512MiB
   # For the shared engine: after this time, no file of the journal has a record any more. So a deleted record stays there at most this
