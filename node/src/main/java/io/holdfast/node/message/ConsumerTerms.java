@@ -1,0 +1,13 @@
+package io.holdfast.node.message;
+
+import java.util.List;
+
+/**
+ * How a consumer wants its messages.
+ *
+ * @param name shown to operators; any text
+ * @param isExclusive no other consumer may use the queue meanwhile
+ * @param priority a consumer with credit gets messages before those with a lower priority
+ * @param credits each message takes one from each of them, until it is settled; consumers can share one
+ */
+public record ConsumerTerms(String name, boolean isExclusive, int priority, List<Credit> credits) {}

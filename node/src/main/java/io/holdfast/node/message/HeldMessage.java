@@ -1,0 +1,27 @@
+package io.holdfast.node.message;
+
+/**
+ * A message that a queue has given to one consumer. The node keeps it from others until it is settled, or until its connection or node
+ * ends. Any thread.
+ */
+public interface HeldMessage {
+    Message message();
+
+    /** How often the queue has given it out, this time included. */
+    int deliveryCount();
+
+    /** Only the first call has an effect. It returns the credit that the message has taken. */
+    void settle(Verdict verdict);
+
+    /** What a consumer can say about a message. */
+    enum Verdict {
+        /** It was processed. */
+        ACCEPT,
+        /** It goes back to its place in the queue. */
+        REQUEUE,
+        /** It becomes a dead letter. */
+        REJECT,
+        /** The consumer has gone without a word. The message goes back, as with {@link #REQUEUE}. */
+        RELEASE
+    }
+}
