@@ -37,6 +37,8 @@ class ArchitectureTest {
             "io.holdfast.record.text",
             "io.holdfast.subject",
             "io.holdfast.node.gateway",
+            "io.holdfast.node.broker",
+            "io.holdfast.node.message",
             "io.holdfast.node.router",
             "io.holdfast.node.config",
             "io.holdfast.consensus.FutureFailures",
@@ -290,6 +292,9 @@ class ArchitectureTest {
     void shouldKeepTheOrderOfPackagesInTheNode() {
         List<String> order = List.of(
                 "gateway",
+                "broker",
+                "temporary",
+                "exchange",
                 "pubsub",
                 "router",
                 "live",
@@ -305,6 +310,7 @@ class ArchitectureTest {
                 "transaction",
                 "security",
                 "server",
+                "message",
                 "request",
                 "placement",
                 "replica",

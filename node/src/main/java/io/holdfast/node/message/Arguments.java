@@ -1,0 +1,88 @@
+package io.holdfast.node.message;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.TypedValue;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the arguments of one declaration. Each method throws a {@link Refusal} that names an invalid argument. */
+public final class Arguments {
+    private static final int NAME_BYTES_MAX = 255;
+
+    private final String owner;
+    private final Map<String, TypedValue> values;
+    private final Set<String> known = new HashSet<>();
+
+    /** @param owner such as "queue 'orders'" */
+    public Arguments(String owner, Map<String, TypedValue> values) {
+        this.owner = owner;
+        this.values = values;
+    }
+
+    public @Nullable Long integer(String name, long min, long max) {
+        TypedValue value = get(name);
+        if (value == null) {
+            return null;
+        }
+        Long number = TypedValues.integer(value);
+        if (number == null || number < min || number > max) {
+            throw invalid(
+                    name, "give an integer " + (max == Long.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max));
+        }
+        return number;
+    }
+
+    /** False if it is absent. */
+    public boolean flag(String name) {
+        TypedValue value = get(name);
+        if (value != null && !value.hasFlag()) {
+            throw invalid(name, "give true or false");
+        }
+        return value != null && value.getFlag();
+    }
+
+    /** The name of an exchange, or a routing key. */
+    public @Nullable String name(String name) {
+        TypedValue value = get(name);
+        if (value == null) {
+            return null;
+        }
+        if (!value.hasText() || value.getText().size() > NAME_BYTES_MAX || !value.getText().isValidUtf8()) {
+            throw invalid(name, "give text of at most " + NAME_BYTES_MAX + " bytes of UTF-8");
+        }
+        return value.getText().toStringUtf8();
+    }
+
+    /** The index of its value among the choices; 0 if it is absent. */
+    public int choice(String name, List<String> choices) {
+        TypedValue value = get(name);
+        int index = value == null ? 0 : choices.indexOf(value.getText().toStringUtf8());
+        if (index < 0) {
+            throw invalid(name, "choose one of " + String.join(", ", choices));
+        }
+        return index;
+    }
+
+    /** Refuses each argument with {@code x-} that no call has asked for. Those without it are the client's own notes. */
+    public void refuseOthers() {
+        for (String name : values.keySet()) {
+            if (name.startsWith("x-") && !known.contains(name) && get(name) != null) {
+                throw invalid(name, "Holdfast does not have this argument; leave it out");
+            }
+        }
+    }
+
+    public Refusal invalid(String name, String advice) {
+        return Refusal.invalid("invalid arg '" + name + "' for " + owner + ": " + advice);
+    }
+
+    /** Some clients send null for an argument that they do not set. */
+    private @Nullable TypedValue get(String name) {
+        known.add(name);
+        TypedValue value = values.get(name);
+        return TypedValues.NULL.equals(value) ? null : value;
+    }
+}

@@ -1,0 +1,99 @@
+package io.holdfast.node.message;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.QueueDeclaration;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the arguments of a declaration mean, for both kinds of queue and all protocols. Null stands for no limit, or no such setting. Two
+ * declarations have equivalent arguments if their settings are equal.
+ *
+ * @param expires the queue is deleted when it was not used for so long
+ * @param deadLetterExchange empty for the default exchange
+ * @param priorityMax 0: priorities have no effect
+ * @param deliveryLimit how often a message may return to the queue; the next time it becomes a dead letter
+ * @param consumerTimeout how long a consumer may hold a message
+ */
+public record QueueSettings(
+        boolean isQuorum,
+        @Nullable Duration messageTtl,
+        @Nullable Duration expires,
+        @Nullable Long lengthMax,
+        @Nullable Long bytesMax,
+        Overflow overflow,
+        @Nullable String deadLetterExchange,
+        @Nullable String deadLetterRoutingKey,
+        int priorityMax,
+        boolean isSingleActiveConsumer,
+        @Nullable Long deliveryLimit,
+        @Nullable Duration consumerTimeout) {
+    /** The longest time in an argument or an expiration: ten years, as in RabbitMQ. */
+    public static final long MILLIS_MAX = 315_360_000_000L;
+
+    private static final int PRIORITY_MAX = 255;
+
+    /** What a queue does with a new message when it is full. */
+    public enum Overflow {
+        DROP_HEAD,
+        REJECT_PUBLISH,
+        REJECT_PUBLISH_DLX
+    }
+
+    /** @throws Refusal if an argument is invalid, or asks for something that queues do not do */
+    public static QueueSettings of(QueueDeclaration declaration) {
+        Arguments arguments = new Arguments("queue '" + declaration.getName() + "'", declaration.getArgumentsMap());
+        boolean isQuorum = arguments.choice("x-queue-type", List.of("classic", "quorum")) == 1;
+        if (isQuorum && (!declaration.getDurable() || declaration.getExclusive() || declaration.getAutoDelete())) {
+            throw arguments.invalid("x-queue-type", "a quorum queue is durable, and neither exclusive nor auto-delete");
+        }
+        String exchange = arguments.name("x-dead-letter-exchange");
+        String routingKey = arguments.name("x-dead-letter-routing-key");
+        if (routingKey != null && exchange == null) {
+            throw arguments.invalid("x-dead-letter-routing-key", "set x-dead-letter-exchange too");
+        }
+        Long priorityMax = arguments.integer("x-max-priority", 0, PRIORITY_MAX);
+        Long deliveryLimit = arguments.integer("x-delivery-limit", -1, Long.MAX_VALUE);
+        QueueSettings settings = new QueueSettings(
+                isQuorum,
+                millis(arguments, "x-message-ttl", 0),
+                millis(arguments, "x-expires", 1),
+                arguments.integer("x-max-length", 0, Long.MAX_VALUE),
+                arguments.integer("x-max-length-bytes", 0, Long.MAX_VALUE),
+                Overflow.values()[
+                        arguments.choice("x-overflow", List.of("drop-head", "reject-publish", "reject-publish-dlx"))],
+                exchange,
+                routingKey,
+                priorityMax == null ? 0 : priorityMax.intValue(),
+                arguments.flag("x-single-active-consumer"),
+                deliveryLimit == null || deliveryLimit < 0 ? null : deliveryLimit,
+                millis(arguments, "x-consumer-timeout", 1));
+        checkHints(arguments);
+        arguments.refuseOthers();
+        return settings;
+    }
+
+    private static @Nullable Duration millis(Arguments arguments, String name, long min) {
+        Long millis = arguments.integer(name, min, MILLIS_MAX);
+        return millis == null ? null : Duration.ofMillis(millis);
+    }
+
+    /** These tell RabbitMQ where and how to store a queue. No client can see their effect, and the cluster decides these things itself. */
+    private static void checkHints(Arguments arguments) {
+        arguments.choice("x-queue-mode", List.of("default", "lazy"));
+        arguments.integer("x-queue-version", 1, 2);
+        List<String> locators = List.of("client-local", "balanced", "min-masters", "random", "least-leaders");
+        arguments.choice("x-queue-master-locator", locators);
+        arguments.choice("x-queue-leader-locator", locators);
+        arguments.choice("x-dead-letter-strategy", List.of("at-most-once", "at-least-once"));
+        arguments.choice("x-ha-policy", List.of("all"));
+        for (String name : List.of(
+                "x-quorum-initial-group-size",
+                "x-quorum-target-group-size",
+                "x-max-in-memory-length",
+                "x-max-in-memory-bytes")) {
+            arguments.integer(name, 0, Long.MAX_VALUE);
+        }
+    }
+}
