@@ -29,6 +29,8 @@ public final class GatewayPort implements Closeable {
     private static final int THREADS =
             Math.max(2, Math.min(16, Runtime.getRuntime().availableProcessors() / 2));
 
+    private static final int CLOSE_SECONDS = 5;
+
     private final EventLoopGroup loops;
     private final AtomicInteger connections = new AtomicInteger();
     private final ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
@@ -87,8 +89,9 @@ public final class GatewayPort implements Closeable {
     @Override
     public void close() {
         listening.close();
-        // A busy event loop can end without closing its connections. Their clients would wait for answers.
-        accepted.close();
+        // A loop that shuts down closes its connections before it runs its tasks, and these have the last words for the
+        // clients.
+        accepted.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

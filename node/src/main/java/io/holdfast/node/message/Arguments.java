@@ -30,7 +30,8 @@ public final class Arguments {
         Long number = TypedValues.integer(value);
         if (number == null || number < min || number > max) {
             throw invalid(
-                    name, "give an integer " + (max == Long.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max));
+                    name,
+                    "give an integer " + (max == Long.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max));
         }
         return number;
     }
@@ -50,7 +51,9 @@ public final class Arguments {
         if (value == null) {
             return null;
         }
-        if (!value.hasText() || value.getText().size() > NAME_BYTES_MAX || !value.getText().isValidUtf8()) {
+        if (!value.hasText()
+                || value.getText().size() > NAME_BYTES_MAX
+                || !value.getText().isValidUtf8()) {
             throw invalid(name, "give text of at most " + NAME_BYTES_MAX + " bytes of UTF-8");
         }
         return value.getText().toStringUtf8();

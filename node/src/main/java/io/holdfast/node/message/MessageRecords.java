@@ -161,12 +161,11 @@ public final class MessageRecords {
     private static MessageProperties withFields(MessageProperties own, Record record) {
         MessageProperties properties = own;
         for (Header header : record.getHeadersList()) {
-            MessageProperty property =
-                    switch (header.getName()) {
-                        case HeaderNames.MESSAGE_ID -> MessageProperty.MESSAGE_ID;
-                        case HeaderNames.PRIORITY -> MessageProperty.PRIORITY;
-                        default -> null;
-                    };
+            MessageProperty property = switch (header.getName()) {
+                case HeaderNames.MESSAGE_ID -> MessageProperty.MESSAGE_ID;
+                case HeaderNames.PRIORITY -> MessageProperty.PRIORITY;
+                default -> null;
+            };
             ByteString value = header.getValue();
             if (property != null && own.bytes(property) == null && isName(value) && fits(property, value)) {
                 properties = properties.with(property, value.toStringUtf8());

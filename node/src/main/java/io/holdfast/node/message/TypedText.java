@@ -86,7 +86,9 @@ final class TypedText {
                 }
                 json.writeEndObject();
             }
-            case TEXT -> json.writeString(isRaw ? base64(value.getText()) : value.getText().toStringUtf8());
+            case TEXT ->
+                json.writeString(
+                        isRaw ? base64(value.getText()) : value.getText().toStringUtf8());
             case BINARY -> json.writeString(base64(value.getBinary()));
             case FLOAT32 -> json.writeNumber(value.getFloat32());
             case FLOAT64 -> json.writeNumber(value.getFloat64());

@@ -22,7 +22,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MessageRecordsTest {
     private static final List<String> NAMES = List.of(
-            "", "a", "ü\"\n", "content-type", "amqp-priority", "holdfast-ttl-ms", "holdfast-header.a", "holdfast-header-types");
+            "",
+            "a",
+            "ü\"\n",
+            "content-type",
+            "amqp-priority",
+            "holdfast-ttl-ms",
+            "holdfast-header.a",
+            "holdfast-header-types");
 
     private static Message message(MessageProperties properties, Map<String, TypedValue> headers) {
         return new Message("orders", "eu.new", properties, headers, ByteString.copyFromUtf8("body"));
@@ -34,13 +41,16 @@ class MessageRecordsTest {
 
     private static Map<String, String> headers(Record record) {
         return record.getHeadersList().stream()
-                .collect(Collectors.toMap(Header::getName, header -> header.getValue().toStringUtf8()));
+                .collect(Collectors.toMap(
+                        Header::getName, header -> header.getValue().toStringUtf8()));
     }
 
     private static Record.Builder record(String... namesAndValues) {
         Record.Builder record = Record.newBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {
-            record.addHeadersBuilder().setName(namesAndValues[i]).setValue(ByteString.copyFromUtf8(namesAndValues[i + 1]));
+            record.addHeadersBuilder()
+                    .setName(namesAndValues[i])
+                    .setValue(ByteString.copyFromUtf8(namesAndValues[i + 1]));
         }
         return record;
     }
@@ -49,7 +59,9 @@ class MessageRecordsTest {
     void shouldStoreAMessageAsTheFormatSays() {
         Map<String, TypedValue> headers = new LinkedHashMap<>();
         headers.put("retries", TypedValue.newBuilder().setInt32(2).build());
-        headers.put("limits", TypedValues.of(List.of(TypedValue.newBuilder().setInt32(30).build(), TypedValues.NULL)));
+        headers.put(
+                "limits",
+                TypedValues.of(List.of(TypedValue.newBuilder().setInt32(30).build(), TypedValues.NULL)));
         headers.put("holdfast-deliver-at-ms", TypedValues.of("1"));
         MessageProperties properties = MessageProperties.NONE
                 .with(MessageProperty.CONTENT_TYPE, "text/plain")
@@ -79,7 +91,9 @@ class MessageRecordsTest {
                     .build();
             Message message = message(properties, table(random, 0));
 
-            assertThat(MessageRecords.toMessage(stored(message), "q")).as("seed %d", seed).isEqualTo(message);
+            assertThat(MessageRecords.toMessage(stored(message), "q"))
+                    .as("seed %d", seed)
+                    .isEqualTo(message);
         }
     }
 
@@ -165,12 +179,16 @@ class MessageRecordsTest {
             case 11 -> value.setFloat32(Float.intBitsToFloat(random.nextInt()));
             case 12 -> value.setFloat64(Double.longBitsToDouble(random.nextLong()));
             case 13 -> value.setFloat64(random.nextBoolean() ? Double.NaN : Double.NEGATIVE_INFINITY);
-            case 14 -> value.setDecimal(BigDecimal.valueOf(random.nextInt(), random.nextInt(256)).toPlainString());
+            case 14 ->
+                value.setDecimal(BigDecimal.valueOf(random.nextInt(), random.nextInt(256))
+                        .toPlainString());
             case 15 -> value.setTimestamp(random.nextLong());
             case 16 -> value.clear();
             case 17 -> value.mergeFrom(TypedValues.of(table(random, depth + 1)));
-            default -> value.mergeFrom(TypedValues.of(
-                    Stream.generate(() -> value(random, depth + 1)).limit(random.nextInt(4)).toList()));
+            default ->
+                value.mergeFrom(TypedValues.of(Stream.generate(() -> value(random, depth + 1))
+                        .limit(random.nextInt(4))
+                        .toList()));
         }
         return value.build();
     }

@@ -11,12 +11,16 @@ import org.junit.jupiter.api.Test;
 
 class QueueSettingsTest {
     private static QueueSettings of(Map<String, TypedValue> arguments) {
-        return QueueSettings.of(QueueDeclaration.newBuilder().setName("jobs").putAllArguments(arguments).build());
+        return QueueSettings.of(QueueDeclaration.newBuilder()
+                .setName("jobs")
+                .putAllArguments(arguments)
+                .build());
     }
 
     @Test
     void shouldReadIntegersOfAnyWidth() {
-        QueueSettings narrow = of(Map.of("x-message-ttl", TypedValue.newBuilder().setInt8(100).build()));
+        QueueSettings narrow =
+                of(Map.of("x-message-ttl", TypedValue.newBuilder().setInt8(100).build()));
 
         assertThat(narrow.messageTtl()).isEqualTo(Duration.ofMillis(100));
         assertThat(narrow).isEqualTo(of(Map.of("x-message-ttl", TypedValues.of(100))));
