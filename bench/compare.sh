@@ -1,6 +1,6 @@
 #!/bin/sh
 # Compares Holdfast with Kafka, which comes from Maven Central. Starts three nodes of each system on this machine, and runs the same
-# loads on them in turn. Writes compare.md and compare.svg to bench/target. Takes about 40 minutes, and 30 GB of free disk.
+# loads on them in turn. Writes compare.md and compare.svg to bench/target. Takes about 50 minutes, and 30 GB of free disk.
 #
 #   bench/compare.sh
 #   SYSTEMS="shared kafka" CLIENTS=kafka WORKLOADS="write16 rate16" bench/compare.sh
