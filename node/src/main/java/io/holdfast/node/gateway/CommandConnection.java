@@ -187,12 +187,17 @@ public final class CommandConnection {
         socket.closed().thenRun(() -> schedule.cancel(false));
     }
 
+    /** Runs a task on the event loop once, unless the connection closes before. */
+    public void after(Duration delay, Runnable task) {
+        Future<?> schedule = channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        socket.closed().thenRun(() -> schedule.cancel(false));
+    }
+
     /** Ignores further commands, and closes the connection when the client has got what was sent so far. */
     public void close() {
         if (!isClosing) {
             isClosing = true;
-            Future<?> deadline = channel.eventLoop().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
-            socket.closed().thenRun(() -> deadline.cancel(false));
+            after(Duration.ofSeconds(LINGER_SECONDS), channel::close);
             output.finish().addListener(written -> endOutput());
             execute(frames::resume);
         }

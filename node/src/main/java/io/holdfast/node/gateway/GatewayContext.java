@@ -14,6 +14,10 @@ import java.util.concurrent.ScheduledExecutorService;
  * the audit log. So a gateway only translates. Any thread.
  */
 public final class GatewayContext {
+    private static final int CONTENT_PART_OF_HEAP = 4;
+
+    private final ContentMemory contentMemory =
+            new ContentMemory(Runtime.getRuntime().maxMemory() / CONTENT_PART_OF_HEAP);
     private final NodeContext node;
     private final GatewayOperations operations;
     private final Catalog catalog;
@@ -90,6 +94,16 @@ public final class GatewayContext {
 
     public GatewaySettings settings() {
         return settings;
+    }
+
+    /** One for all gateways of the node. */
+    public ContentMemory contentMemory() {
+        return contentMemory;
+    }
+
+    /** Registers the metrics of a gateway. Once for each name. */
+    public GatewayMetrics newMetrics(String gateway) {
+        return GatewayMetrics.of(node.metrics().registry(), gateway);
     }
 
     public NodeConfig config() {

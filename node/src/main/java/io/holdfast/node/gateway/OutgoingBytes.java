@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * What a {@link CommandConnection} sends, in order. Threads copy their frames into its buffers. The event loop writes all of them at once,
  * after the reads that it is busy with. Messages count for the connection's {@link Backlog}, and are dropped if that is full. Answers to
- * commands are never dropped: the connection stops reading instead.
+ * commands are never dropped: the connection stops reading instead. Deliveries from queues are never dropped either: their queues wait for
+ * {@link #whenRoom}, and the connection still reads acknowledgements.
  *
  * <p>Any thread, unless a method says otherwise. A caller can hold this object's lock to decide and add in one step.
  */
@@ -26,6 +28,7 @@ public final class OutgoingBytes {
     private static final int CHUNK_BYTES_MIN = 256;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
     private static final int ANSWER_BYTES_MAX = 256 << 10;
+    private static final int DELIVERY_BYTES_MAX = 256 << 10;
     /** A smaller frame is joined first, because each write to a buffer costs more than copying it. */
     private static final int JOINED_BYTES_MAX = 512;
 
@@ -44,10 +47,13 @@ public final class OutgoingBytes {
     private boolean isDue;
 
     private boolean hasEnded;
+    private long deliveryBytes;
+    private @Nullable CompletableFuture<Void> roomForDeliveries;
 
     private static final class Chunk {
         final ByteBuf bytes;
         int answerBytes;
+        int deliveryBytes;
 
         Chunk(ByteBuf bytes) {
             this.bytes = bytes;
@@ -82,6 +88,40 @@ public final class OutgoingBytes {
             chunk.answerBytes += frame.length;
             answerBytes.addAndGet(frame.length);
         }
+    }
+
+    /** Adds the first {@code length} bytes, which deliver messages of a queue. */
+    public synchronized void delivery(byte[] frames, int length) {
+        Chunk chunk = room(length);
+        if (chunk != null) {
+            chunk.bytes.writeBytes(frames, 0, length);
+            chunk.deliveryBytes += length;
+            deliveryBytes += length;
+        }
+    }
+
+    /** Completes when few deliveries wait for the client, or the connection has closed. */
+    public synchronized CompletableFuture<Void> whenRoom() {
+        if (hasEnded || deliveryBytes <= DELIVERY_BYTES_MAX) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (roomForDeliveries == null) {
+            roomForDeliveries = new CompletableFuture<>();
+        }
+        return roomForDeliveries;
+    }
+
+    private void releaseDeliveries(int bytes) {
+        CompletableFuture<Void> waiting;
+        synchronized (this) {
+            deliveryBytes -= bytes;
+            waiting = roomForDeliveries;
+            if (waiting == null || (deliveryBytes > DELIVERY_BYTES_MAX && !hasEnded)) {
+                return;
+            }
+            roomForDeliveries = null;
+        }
+        waiting.complete(null);
     }
 
     /**
@@ -168,9 +208,13 @@ public final class OutgoingBytes {
 
     private void write(Chunk chunk) {
         int answers = chunk.answerBytes;
-        int messages = chunk.bytes.readableBytes() - answers;
+        int deliveries = chunk.deliveryBytes;
+        int messages = chunk.bytes.readableBytes() - answers - deliveries;
         channel.write(chunk.bytes).addListener(written -> {
             backlog.release(messages);
+            if (deliveries > 0) {
+                releaseDeliveries(deliveries);
+            }
             long before = answers == 0 ? 0 : answerBytes.getAndAdd(-answers);
             if (before > ANSWER_BYTES_MAX && before - answers <= ANSWER_BYTES_MAX) {
                 onFewAnswers.run();
@@ -190,10 +234,13 @@ public final class OutgoingBytes {
     }
 
     /** The connection has closed. */
-    synchronized void discard() {
-        hasEnded = true;
-        chunks.forEach(chunk -> chunk.bytes.release());
-        chunks.clear();
-        backlog.close();
+    void discard() {
+        synchronized (this) {
+            hasEnded = true;
+            chunks.forEach(chunk -> chunk.bytes.release());
+            chunks.clear();
+            backlog.close();
+        }
+        releaseDeliveries(0);
     }
 }
