@@ -25,9 +25,9 @@ public final class GroupConfigs {
     /** With the default delays, a record is retried for 8 minutes. */
     private static final int FAILURES_MAX_DEFAULT = 10;
 
-    private static final int FAILURES_MAX_MAX = 1000;
+    static final int FAILURES_MAX_MAX = 1000;
     private static final int IN_FLIGHT_MAX_DEFAULT = 10_000;
-    private static final int IN_FLIGHT_MAX_MAX = 100_000;
+    static final int IN_FLIGHT_MAX_MAX = 100_000;
 
     private GroupConfigs() {}
 
@@ -72,6 +72,7 @@ public final class GroupConfigs {
             full.setOrder(QueueOrder.QUEUE_ORDER_UNORDERED);
         }
         SubjectNames.filters(config.getSubjectsList());
+        BacklogConfigs.complete(full);
         full.setPriority(priority(full.getPriority(), full.getOrder()));
         return full.build();
     }

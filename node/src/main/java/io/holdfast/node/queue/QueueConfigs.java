@@ -1,0 +1,82 @@
+package io.holdfast.node.queue;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.QueueSettings;
+import io.holdfast.v1.DeadLetterExchange;
+import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueOrder;
+import io.holdfast.v1.QueueOverflow;
+import io.holdfast.v1.SettledRetention;
+import io.holdfast.v1.TopicConfig;
+import java.time.Duration;
+
+/**
+ * The topic and the queue group that make a declared queue.
+ *
+ * @param topic has no number of replicas, which depends on the cluster
+ * @param group complete: defaults are filled in
+ */
+public record QueueConfigs(TopicConfig topic, QueueConfig group) {
+    private static final TopicConfig TOPIC = TopicConfig.newBuilder()
+            .setPartitions(1)
+            .setSettled(SettledRetention.SETTLED_RETENTION_WORK_QUEUE)
+            .build();
+
+    /** @throws Refusal if a queue group cannot have these settings */
+    public static QueueConfigs of(String namespace, String queue, QueueSettings settings) {
+        QueueConfig.Builder group = QueueConfig.newBuilder()
+                .setInFlightMax(GroupConfigs.IN_FLIGHT_MAX_MAX)
+                .setExpireEagerly(true)
+                .setPriorityMax(settings.priorityMax());
+        if (settings.isSingleActiveConsumer()) {
+            group.setOrder(QueueOrder.QUEUE_ORDER_EXCLUSIVE);
+        }
+        Duration ttl = settings.messageTtl();
+        if (ttl != null) {
+            group.setTtl(Durations.fromMillis(ttl.toMillis()));
+        }
+        addLengthLimits(settings, group);
+        addDeliveryLimit(settings, group);
+        String exchange = settings.deadLetterExchange();
+        if (exchange != null) {
+            DeadLetterExchange.Builder target = group.setDeadLetterDropped(true)
+                    .getDeadLetterExchangeBuilder()
+                    .setNamespace(namespace)
+                    .setExchange(exchange)
+                    .setQueue(queue);
+            String routingKey = settings.deadLetterRoutingKey();
+            if (routingKey != null) {
+                target.setRoutingKey(routingKey);
+            }
+        }
+        return new QueueConfigs(TOPIC, GroupConfigs.complete(group.build()));
+    }
+
+    /** The publisher's side sends refused messages to the dead-letter exchange, because they never reach the group. */
+    private static void addLengthLimits(QueueSettings settings, QueueConfig.Builder group) {
+        Long lengthMax = settings.lengthMax();
+        if (lengthMax != null) {
+            group.setBacklogMax(lengthMax);
+        }
+        Long bytesMax = settings.bytesMax();
+        if (bytesMax != null) {
+            group.setBacklogBytesMax(bytesMax);
+        }
+        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD) {
+            group.setOverflow(QueueOverflow.QUEUE_OVERFLOW_REFUSE_NEW);
+        }
+    }
+
+    private static void addDeliveryLimit(QueueSettings settings, QueueConfig.Builder group) {
+        Long limit = settings.deliveryLimit();
+        if (limit == null) {
+            group.setUnlimitedFailures(true);
+        } else if (limit < GroupConfigs.FAILURES_MAX_MAX) {
+            group.setFailuresMax(limit.intValue() + 1);
+        } else {
+            throw Refusal.invalid("choose an x-delivery-limit below " + GroupConfigs.FAILURES_MAX_MAX
+                    + ", or -1 for no limit: " + limit + " is too high");
+        }
+    }
+}
