@@ -27,6 +27,7 @@ final class Dispatcher {
 
     final TargetTable targets = new TargetTable();
     final List<LogListener> logListeners = new CopyOnWriteArrayList<>();
+    volatile @Nullable LiveTap tap;
 
     private final Peers peers;
     private final LiveMetrics metrics;
@@ -59,6 +60,10 @@ final class Dispatcher {
             delivery.toPeer(wantingEverything.get(i));
         }
         delivery.toAll(targets.match(message.subject()));
+        LiveTap listening = tap;
+        if (listening != null && listening.isListening() && listening.take(message, sender)) {
+            delivery.taken++;
+        }
         boolean needsResponder = delivery.taken == 0
                 && message.replyTo() != null
                 && message.home() == null

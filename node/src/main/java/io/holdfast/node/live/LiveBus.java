@@ -142,6 +142,22 @@ public final class LiveBus {
         return budget.open(discard);
     }
 
+    /** A bus has one tap at most. */
+    public void tap(LiveTap tap) {
+        dispatcher.tap = tap;
+    }
+
+    /** Whether the tap may want any message now. */
+    public boolean isTapped() {
+        LiveTap tap = dispatcher.tap;
+        return tap != null && tap.isListening();
+    }
+
+    /** Whether a subscription on any node matches the subject. */
+    public boolean hasSubscriber(Subject subject) {
+        return dispatcher.targets.anyOverlaps(SubjectFilter.of(subject), interest -> true);
+    }
+
     /** The listener learns of interest from now on. */
     public void watchLogs(LogListener listener) {
         dispatcher.logListeners.add(listener);
@@ -149,7 +165,7 @@ public final class LiveBus {
 
     /** Whether any node wants records from a topic that lists this filter. It visits all filters with the same first token. */
     public boolean wantsListed(SubjectFilter listed) {
-        return dispatcher.targets.anyOverlaps(listed, interest -> interest.accepts(Origin.LOG));
+        return isTapped() || dispatcher.targets.anyOverlaps(listed, interest -> interest.accepts(Origin.LOG));
     }
 
     /** Whether any node wants the records whose subject is this name of their topic. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * begins at sequence 0. So the partition recognizes a repeated batch, fences a late one, and the node keeps no sequences. This needs one
  * batch at a time per partition. Any thread.
  */
-final class BatchSender {
+final class BatchSender implements TopicWriter.Sender {
     /** How long a batch is repeated. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -42,8 +42,9 @@ final class BatchSender {
         this.timer = timer;
     }
 
-    /** Completes with one result for each record, and never fails. */
-    CompletableFuture<List<PublishResult>> send(PublishRequest batch) {
+    /** Completes with one result for each record, and never fails. A batch of a transaction brings its own sequence. */
+    @Override
+    public CompletableFuture<List<PublishResult>> send(PublishRequest batch) {
         Attempts attempts = new Attempts(batch);
         attempts.run();
         return attempts.ended;
@@ -161,8 +162,9 @@ final class BatchSender {
 
         /** A client may have sent batches with this producer's id. The batch gets another producer if none of it is stored. */
         private boolean changesProducer(ItemError error) {
-            if (error.getReason() != ErrorReason.ERROR_REASON_PRODUCER_FENCED
-                    && error.getReason() != ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
+            boolean isTaken = error.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
+                    || error.getReason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED;
+            if (!isTaken || batch.hasTransaction()) {
                 return false;
             }
             forgetProducer();

@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class HomeWriter {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    private final TopicWriter.Resources resources;
+    final TopicWriter.Resources resources;
+
     private final Map<Long, TopicWriter> writers = new ConcurrentHashMap<>();
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();

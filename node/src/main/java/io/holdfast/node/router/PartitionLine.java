@@ -16,6 +16,8 @@ final class PartitionLine {
     final int partition;
     private final Deque<Unstored> waiting = new ArrayDeque<>();
     private int recordsMax = ELEMENTS_MAX;
+    /** How many messages stayed when the last batch was taken. */
+    private int passedOver;
 
     PartitionLine(int partition) {
         this.partition = partition;
@@ -46,7 +48,17 @@ final class PartitionLine {
             batch.add(waiting.remove());
         }
         recordsMax = Math.min(ELEMENTS_MAX, 2 * recordsMax);
+        passedOver = waiting.size();
         return batch;
+    }
+
+    /** Takes the messages that waited already when the last batch left, as far as they are of this kind. */
+    List<Unstored> takePassedOver(boolean scheduled) {
+        List<Unstored> taken = new ArrayList<>();
+        while (taken.size() < passedOver && waiting.element().isScheduled() == scheduled) {
+            taken.add(waiting.remove());
+        }
+        return taken;
     }
 
     List<Unstored> takeAll() {

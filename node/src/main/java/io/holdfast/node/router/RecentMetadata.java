@@ -7,10 +7,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Bounds the age of the metadata by which this node says that a subject has no home. The call that changes a topic waits for all nodes
+ * Bounds the age of the metadata by which this node says that a subject has no home, or a message no queue. The call that changes a topic waits for all nodes
  * that answer, so this matters only for a node that was paused or cut off. Any thread.
  */
-final class RecentMetadata {
+public final class RecentMetadata {
     static final Duration AGE_MAX = Duration.ofSeconds(1);
     /** Live messages need no majority, so they must not wait for one again and again. */
     static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
@@ -27,11 +27,11 @@ final class RecentMetadata {
     }
 
     /** Completes when the metadata are recent, or could not be refreshed. */
-    CompletableFuture<Void> ensure() {
+    public CompletableFuture<Void> ensure() {
         return isRecent() ? CompletableFuture.completedFuture(null) : refreshes.ask();
     }
 
-    private boolean isRecent() {
+    public boolean isRecent() {
         return nanos.getAsLong() - recentUntilNanos < 0;
     }
 

@@ -112,7 +112,12 @@ public final class Router implements AutoCloseable {
         return node.config().limits().recordBytesMax();
     }
 
-    int period() {
+    public RecentMetadata recentMetadata() {
+        return recentMetadata;
+    }
+
+    /** Changes every few seconds. A remembered decision about a permission holds only within one period. */
+    public int period() {
         return period.get();
     }
 

@@ -7,7 +7,6 @@ import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.node.live.LiveReceiver;
 import io.holdfast.node.live.PausableSender;
-import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.router.Destinations.Destination;
 import io.holdfast.record.LogRecord;
@@ -18,7 +17,6 @@ import io.holdfast.v1.ItemError;
 import io.holdfast.v1.MessageResult;
 import io.holdfast.v1.Record;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +33,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     private final SessionWrites writes;
     private final AwaitedMessages awaited;
     private final SessionSubscriptions subscriptions;
-
-    // The reasons to stop reading. Each is null or done while it does not hold.
-    private volatile @Nullable CompletableFuture<Void> forMemory;
-    private volatile @Nullable CompletableFuture<Void> forLimits;
-    private volatile @Nullable CompletableFuture<Void> forSubscribers;
+    private final Pauses pauses;
 
     /** Learns what happens to the messages that the session has accepted without a result. */
     public interface Listener {
@@ -57,6 +51,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         SessionAccess access = new SessionAccess(router.node.access(), contexts, router::period);
         destinations = new Destinations(router, access);
         writes = new SessionWrites(router.writer, router.metrics);
+        pauses = new Pauses(router, contexts);
         awaited = new AwaitedMessages(router, this, destinations, writes);
         subscriptions = new SessionSubscriptions(router, access);
     }
@@ -73,10 +68,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         TopicRow home = destination.home();
         LogRecord record = RecordSubjects.without(message.record());
         int bytes = home == null ? destination.checkSize(record) : store(message, home, destination);
-        Principal limited = destination.limited();
-        if (limited != null && router.rates.countMessage(limited, bytes) && !holds(forLimits)) {
-            forLimits = router.rates.nextMessage(contexts.get()).exceptionally(gone -> null);
-        }
+        pauses.count(destination.limited(), bytes);
         router.bus.publish(
                 home == null && record == message.record()
                         ? message
@@ -107,7 +99,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
                                 error.getMetadataMap()));
             }
         });
-        forMemory = writes.room();
+        pauses.forMemory(writes.room());
         return bytes;
     }
 
@@ -116,30 +108,13 @@ public final class RouterSession implements PausableSender, AutoCloseable {
      * yet, the user has exceeded a limit, or a subscriber is behind. The future never fails.
      */
     public @Nullable CompletableFuture<Void> pause() {
-        CompletableFuture<Void> all = both(both(null, forMemory), forLimits);
-        return both(all, forSubscribers);
-    }
-
-    private static @Nullable CompletableFuture<Void> both(
-            @Nullable CompletableFuture<Void> others, @Nullable CompletableFuture<Void> reason) {
-        if (!holds(reason)) {
-            return others;
-        }
-        return others == null ? reason : CompletableFuture.allOf(others, reason);
-    }
-
-    private static boolean holds(@Nullable CompletableFuture<Void> reason) {
-        return reason != null && !reason.isDone();
+        return pauses.all();
     }
 
     /** For the bus. */
     @Override
     public void pause(int millis) {
-        if (!holds(forSubscribers)) {
-            CompletableFuture<Void> over = new CompletableFuture<>();
-            router.timer.schedule(() -> over.complete(null), TimeUnit.MILLISECONDS.toNanos(millis));
-            forSubscribers = over;
-        }
+        pauses.forSubscribers(millis);
     }
 
     /**
@@ -148,7 +123,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
      */
     public CompletableFuture<MessageResult> publishAwaited(Record record) {
         return awaited.publish(contexts.get(), record).thenCompose(result -> {
-            CompletableFuture<Void> behind = forSubscribers;
+            CompletableFuture<Void> behind = pauses.ofSubscribers();
             return behind == null ? CompletableFuture.completedFuture(result) : behind.thenApply(over -> result);
         });
     }

@@ -41,16 +41,26 @@ final class SessionAccess {
     /** @throws Refusal if the caller may not publish to the subject, or to its home by name */
     void checkPublish(Subject subject, @Nullable Home home) {
         if (access.isEnforced()) {
-            Need toSubject = Need.subject(Action.ACTION_PUBLISH, subject.toString());
-            check(
-                    "PublishMessages",
-                    home != null && home.isByName()
-                            ? List.of(
-                                    toSubject,
-                                    Need.topic(
-                                            Action.ACTION_PUBLISH, home.topic().getName()))
-                            : List.of(toSubject));
+            check("PublishMessages", toPublish(subject, home));
         }
+    }
+
+    /** Like {@link #checkPublish}, without a refusal. */
+    boolean mayPublish(Subject subject, @Nullable Home home) {
+        if (!access.isEnforced()) {
+            return true;
+        }
+        Principal principal = contexts.get().principal();
+        return toPublish(subject, home).stream().allMatch(need -> access.may(principal, need));
+    }
+
+    private static List<Need> toPublish(Subject subject, @Nullable Home home) {
+        Need toSubject = Need.subject(Action.ACTION_PUBLISH, subject.toString());
+        return home != null && home.isByName()
+                ? List.of(
+                        toSubject,
+                        Need.topic(Action.ACTION_PUBLISH, home.topic().getName()))
+                : List.of(toSubject);
     }
 
     /** @throws Refusal if the caller may not subscribe */

@@ -54,7 +54,7 @@ final class SessionWrites {
      */
     void add(
             TopicRow home,
-            Subject subject,
+            @Nullable Subject subject,
             LogRecord record,
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult) {
@@ -73,7 +73,7 @@ final class SessionWrites {
             try {
                 onResult.accept(result);
             } catch (RuntimeException e) { // the messages of other sessions are in the same batch
-                LOG.error("unexpected failure after a message to {} had its result", subject, e);
+                LOG.error("unexpected failure after a message to {} had its result", home.getName(), e);
             }
             writer.release(size);
             ended(mine, size);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +42,12 @@ final class TopicWriter {
      * @param topics the current row of a topic; null if it was deleted
      */
     record Resources(
-            LongFunction<@Nullable TopicRow> topics,
-            BatchSender sender,
-            Limits limits,
-            Executor executor,
-            Timer timer) {}
+            LongFunction<@Nullable TopicRow> topics, Sender sender, Limits limits, Executor executor, Timer timer) {}
+
+    /** See {@link BatchSender#send}. */
+    interface Sender {
+        CompletableFuture<List<PublishResult>> send(PublishRequest batch);
+    }
 
     TopicWriter(TopicRow topic, Resources resources) {
         this.resources = resources;
@@ -183,17 +185,22 @@ final class TopicWriter {
                         error.toBuilder()
                                 .setOutcome(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED)
                                 .build());
+            } else if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL && mayBeOfOneRecord(error)) {
+                // Otherwise each of them would need a call of its own to be refused.
+                fail(takePassedOver(line, refused.get(0).isScheduled()), error);
             }
         }
         next(line, now);
     }
 
-    /** Whether smaller batches can separate a bad record from its neighbours. */
+    /** Whether smaller batches can separate a bad record, or the first that does not fit, from its neighbours. */
     private static boolean mayBeOfOneRecord(ItemError error) {
         return error.getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
                 && switch (error.getReason()) {
-                    case ERROR_REASON_INVALID_REQUEST, ERROR_REASON_INVALID_BATCH, ERROR_REASON_RECORD_TOO_LARGE ->
-                        true;
+                    case ERROR_REASON_INVALID_REQUEST,
+                            ERROR_REASON_INVALID_BATCH,
+                            ERROR_REASON_RECORD_TOO_LARGE,
+                            ERROR_REASON_TOPIC_FULL -> true;
                     default -> false;
                 };
     }
@@ -204,6 +211,10 @@ final class TopicWriter {
 
     private synchronized List<Unstored> takeAll(PartitionLine line) {
         return line.takeAll();
+    }
+
+    private synchronized List<Unstored> takePassedOver(PartitionLine line, boolean scheduled) {
+        return line.takePassedOver(scheduled);
     }
 
     private static void fail(List<Unstored> messages, ItemError error) {

@@ -11,17 +11,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way to its home.
+ * A message on its way to a topic.
  *
+ * @param subject null for the message of a declared queue
  * @param record as it is stored, with the headers of its subjects
  * @param scheduled the request's record if it has a due time, which a header alone does not give it
  * @param onResult called once, with the place or the error
  */
-record Unstored(Subject subject, LogRecord record, @Nullable Record scheduled, Consumer<PublishResult> onResult) {
+record Unstored(
+        @Nullable Subject subject,
+        LogRecord record,
+        @Nullable Record scheduled,
+        Consumer<PublishResult> onResult) {
     /** What chooses the partition. */
     byte[] key() {
         byte[] key = record.key();
-        return key == null ? subject.toString().getBytes(StandardCharsets.UTF_8) : key;
+        if (key != null) {
+            return key;
+        }
+        return subject == null ? new byte[0] : subject.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     int bytesInBatch() {

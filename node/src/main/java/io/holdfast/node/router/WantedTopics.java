@@ -27,9 +27,9 @@ final class WantedTopics implements LogListener {
     private volatile Answers answers;
 
     /** The answers for one state of the topics, by the id of the topic. */
-    private record Answers(MetadataImage image, SubjectHomes homes, Map<Long, Answer> byTopic) {
-        Answers(MetadataImage image) {
-            this(image, image.homes(), new ConcurrentHashMap<>());
+    private record Answers(MetadataImage image, SubjectHomes homes, boolean isTapped, Map<Long, Answer> byTopic) {
+        Answers(MetadataImage image, boolean isTapped) {
+            this(image, image.homes(), isTapped, new ConcurrentHashMap<>());
         }
     }
 
@@ -39,7 +39,7 @@ final class WantedTopics implements LogListener {
         this.images = images;
         this.bus = bus;
         this.nanos = nanos;
-        this.answers = new Answers(images.get());
+        this.answers = new Answers(images.get(), bus.isTapped());
     }
 
     boolean isWanted(long topicId) {
@@ -55,8 +55,9 @@ final class WantedTopics implements LogListener {
     private Answers current() {
         Answers known = answers;
         MetadataImage image = images.get();
-        if (known.homes != image.homes()) {
-            known = new Answers(image);
+        boolean isTapped = bus.isTapped();
+        if (known.homes != image.homes() || known.isTapped != isTapped) {
+            known = new Answers(image, isTapped);
             answers = known;
         }
         return known;
@@ -78,7 +79,7 @@ final class WantedTopics implements LogListener {
     public void wanted(SubjectFilter filter, boolean coversNames) {
         Answers known = answers;
         if (coversNames && !filter.isExact()) {
-            answers = new Answers(images.get());
+            answers = new Answers(images.get(), bus.isTapped());
             return;
         }
         for (SubjectHomes.Home home : known.homes.overlapping(filter)) {

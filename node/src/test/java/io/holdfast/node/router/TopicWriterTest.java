@@ -112,6 +112,26 @@ class TopicWriterTest {
     }
 
     @Test
+    void shouldFillATopicToItsLimitAndRefuseTheRestWithFewCalls() {
+        IntStream.range(0, 1000).forEach(i -> add("orders.a", "" + i));
+
+        int calls = 0;
+        for (; results.size() < 1000; calls++) {
+            Call call = onlyCall();
+            if (log.values().size() + call.request().getRecordsCount() > 5) {
+                call.answer().completeExceptionally(Refusal.of(ErrorReason.ERROR_REASON_TOPIC_FULL, "full"));
+            } else {
+                log.answer(call);
+            }
+            time.run();
+        }
+
+        assertThat(log.values()).containsExactly("0", "1", "2", "3", "4");
+        assertThat(results.values()).filteredOn(PublishResult::hasError).hasSize(995);
+        assertThat(calls).isLessThan(20);
+    }
+
+    @Test
     void shouldGiveUpOnAPartitionThatDoesNotAnswerAndFenceItsLateBatch() {
         add("orders.a", "sent");
         Call call = onlyCall();
