@@ -86,5 +86,17 @@ public enum ErrorReason {
     /** Nobody has subscribed to the subject of a request. */
     NO_RESPONDERS,
     /** Another topic claims some of these subjects. */
-    SUBJECT_CLAIMED
+    SUBJECT_CLAIMED,
+    NAMESPACE_NOT_FOUND,
+    EXCHANGE_NOT_FOUND,
+    /** No queue is declared with this name. */
+    QUEUE_NOT_FOUND,
+    /** The exchange or queue exists with other settings than the declaration has. */
+    DECLARATION_MISMATCH,
+    /** The queue is exclusive to another connection. */
+    QUEUE_LOCKED,
+    /** The exchange or queue was not deleted, because it has bindings, consumers or messages. */
+    IN_USE,
+    /** The queue has an exclusive consumer, or has consumers and cannot get an exclusive one. */
+    CONSUMER_EXCLUSIVE
 }
