@@ -104,6 +104,11 @@ public final class MetadataImage {
         return section(Users.class);
     }
 
+    /** The exchanges, declared queues and bindings. */
+    public Namespaces namespaces() {
+        return section(Namespaces.class);
+    }
+
     public Engines engines() {
         return section(Engines.class);
     }

@@ -16,7 +16,7 @@ final class QueueGroupCommands {
     private final QueueGroups groups;
     private final CommandContext context;
 
-    private QueueGroupCommands(MetadataImage image, CommandContext context) {
+    QueueGroupCommands(MetadataImage image, CommandContext context) {
         this.image = image;
         this.groups = image.groups();
         this.context = context;
@@ -32,7 +32,7 @@ final class QueueGroupCommands {
         };
     }
 
-    private MetadataImage create(CreateGroupCommand command) {
+    MetadataImage create(CreateGroupCommand command) {
         TopicRow topic = image.topic(command.getTopic());
         if (topic == null) {
             context.refuse(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);
@@ -96,13 +96,17 @@ final class QueueGroupCommands {
         return image.with(context.index(), groups.with(group));
     }
 
-    private MetadataImage delete(DeleteGroupCommand command) {
+    MetadataImage delete(DeleteGroupCommand command) {
         GroupRow existing = groups.get(command.getTopic(), command.getName());
         if (existing == null) {
             context.refuse(MetadataResult.METADATA_RESULT_GROUP_NOT_FOUND);
             return image;
         }
         context.reply().setGroup(existing);
-        return image.with(context.index(), groups.without(command.getTopic(), command.getName()));
+        Namespaces namespaces = image.namespaces();
+        return image.with(
+                context.index(),
+                groups.without(command.getTopic(), command.getName()),
+                namespaces.queueOf(existing) == null ? namespaces : namespaces.withoutQueueOf(command.getTopic()));
     }
 }

@@ -14,7 +14,7 @@ final class TopicCommands {
     private final Topics topics;
     private final CommandContext context;
 
-    private TopicCommands(MetadataImage image, CommandContext context) {
+    TopicCommands(MetadataImage image, CommandContext context) {
         this.image = image;
         this.topics = image.section(Topics.class);
         this.context = context;
@@ -32,7 +32,7 @@ final class TopicCommands {
         };
     }
 
-    private MetadataImage create(CreateTopicCommand command) {
+    MetadataImage create(CreateTopicCommand command) {
         String name = command.getName();
         TopicRow existing = image.topic(name);
         if (existing != null) {
@@ -115,7 +115,7 @@ final class TopicCommands {
         return image.with(context.index(), topics.with(topic));
     }
 
-    private MetadataImage delete(String name) {
+    MetadataImage delete(String name) {
         TopicRow topic = image.topic(name);
         if (topic == null) {
             context.refuse(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);
@@ -123,6 +123,10 @@ final class TopicCommands {
         }
         context.reply().setTopic(topic);
         context.events().add(ClusterEvents.deletionOf(name));
-        return image.with(context.index(), topics.without(name), image.groups().withoutTopic(name));
+        return image.with(
+                context.index(),
+                topics.without(name),
+                image.groups().withoutTopic(name),
+                image.namespaces().withoutQueueOf(name));
     }
 }

@@ -69,6 +69,16 @@ public final class AccessControl {
         check(context, call, List.of(need));
     }
 
+    /** Like {@link #check}, but only a refusal goes to the audit log. For steps that change nothing, or nothing that lasts. */
+    public void checkQuietly(RequestContext context, String call, List<Need> needs) {
+        check(context.auditedFor(needs), call, needs);
+    }
+
+    /** Writes the audit line of a checked request that changes the cluster, although its permissions are not administrative. */
+    public void audit(RequestContext context, String call, List<Need> needs) {
+        audit.record(context, call, needs, "");
+    }
+
     private void require(Principal principal, Need need) {
         if (isSystemTopic(need) && !principal.isNode()) {
             throw Refusal.invalid("choose another topic: '" + need.name() + "' is a system topic");

@@ -54,6 +54,7 @@ public record Need(Action action, ResourceType type, String name) {
             case RESOURCE_TYPE_GROUP -> verb + " group '" + name + "'";
             case RESOURCE_TYPE_PRODUCER -> verb + " as producer '" + name + "'";
             case RESOURCE_TYPE_SUBJECT -> verb + " subject '" + name + "'";
+            case RESOURCE_TYPE_EXCHANGE -> verb + " exchange '" + name + "'";
             default -> verb + " the cluster";
         };
     }

@@ -18,6 +18,7 @@ import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
+import io.holdfast.v1.ExchangeServiceGrpc;
 import io.holdfast.v1.ExplainRecordRequest;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.LogServiceGrpc;
@@ -104,6 +105,9 @@ final class AccessTable {
         put(SubjectServiceGrpc.getPublishMessagesMethod(), checkedByTheRouter());
         put(SubjectServiceGrpc.getSubscribeMethod(), checkedByTheRouter());
         put(SubjectServiceGrpc.getRequestReplyMethod(), checkedByTheRouter());
+
+        // The operations check what ExchangeAccess says, for all protocols: it depends on what exists.
+        ExchangeServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> put(method, request -> List.of()));
 
         put(QueueServiceGrpc.getPollMethod(), AccessTable::poll);
         put(QueueServiceGrpc.getSettleMethod(), AccessTable::settle);

@@ -36,6 +36,8 @@ final class PermissionOperations {
     private static final int PERMISSIONS_AT_ONCE_MAX = 1_000;
     private static final Set<Action> ACTIONS_ON_SUBJECTS =
             Set.of(Action.ACTION_PUBLISH, Action.ACTION_CONSUME, Action.ACTION_CREATE);
+    private static final Set<ResourceType> NEWER_TYPES =
+            Set.of(ResourceType.RESOURCE_TYPE_SUBJECT, ResourceType.RESOURCE_TYPE_EXCHANGE);
 
     private final NodeContext node;
 
@@ -122,9 +124,12 @@ final class PermissionOperations {
         if (resource.isEmpty() != (type == ResourceType.RESOURCE_TYPE_CLUSTER)) {
             throw Refusal.invalid("name the resource, or a prefix that ends with *; only the cluster has no name");
         }
-
-        // The name of a consumer group can contain a *.
+        if (type == ResourceType.RESOURCE_TYPE_EXCHANGE && !resource.contains("/") && !resource.endsWith("*")) {
+            throw Refusal.invalid("name the exchange as NAMESPACE/NAME, or as '/" + resource + "' in the namespace /");
+        }
+        // The names of consumer groups and exchanges can contain a *.
         if (type != ResourceType.RESOURCE_TYPE_GROUP
+                && type != ResourceType.RESOURCE_TYPE_EXCHANGE
                 && resource.indexOf('*') >= 0
                 && resource.indexOf('*') < resource.length() - 1) {
             throw Refusal.invalid("write * only at the end of a prefix, not as in '" + resource + "'");
@@ -159,7 +164,7 @@ final class PermissionOperations {
         Action action = request.getAction() == Action.ACTION_UNSPECIFIED ? one.getAction() : request.getAction();
         return request.getResourceType() == ResourceType.RESOURCE_TYPE_UNSPECIFIED
                 ? one.getAction() == action
-                        && (request.getWithSubjects() || one.getResourceType() != ResourceType.RESOURCE_TYPE_SUBJECT)
+                        && (request.getWithSubjects() || !NEWER_TYPES.contains(one.getResourceType()))
                 : AccessControl.allows(one, new Need(action, request.getResourceType(), request.getResource()));
     }
 

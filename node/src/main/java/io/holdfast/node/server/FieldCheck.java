@@ -13,6 +13,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.holdfast.v1.TypedValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -132,9 +133,11 @@ public final class FieldCheck implements ServerInterceptor {
     private Fields fields(Descriptor type) {
         Fields there = known.get(type);
         if (there == null) {
+            // A typed value is the user's data: it can be false, or use all 32 bits.
+            List<FieldDescriptor> settings = type == TypedValue.getDescriptor() ? List.of() : type.getFields();
             there = new Fields(
-                    type.getFields().stream().filter(FieldCheck::isUnsigned).toList(),
-                    type.getFields().stream()
+                    settings.stream().filter(FieldCheck::isUnsigned).toList(),
+                    settings.stream()
                             .filter(field ->
                                     field.getRealContainingOneof() != null && field.getJavaType() == JavaType.BOOLEAN)
                             .toList(),

@@ -251,8 +251,8 @@ final class OpenApi {
         ObjectNode schema = JsonNodeFactory.instance.objectNode();
         return switch (field.getType()) {
             case BOOL -> schema.put("type", "boolean");
-            case INT32, UINT32 -> schema.put("type", "integer");
-            case INT64, UINT64 -> schema.put("type", "string").put("format", "int64");
+            case INT32, SINT32, UINT32 -> schema.put("type", "integer");
+            case INT64, SINT64, UINT64 -> schema.put("type", "string").put("format", "int64");
             case FLOAT, DOUBLE -> schema.put("type", "number");
             case STRING -> schema.put("type", "string");
             case BYTES ->

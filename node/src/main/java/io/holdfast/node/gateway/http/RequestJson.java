@@ -25,7 +25,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.Header;
+import io.holdfast.v1.PublishToExchangeRequest;
 import io.holdfast.v1.Record;
+import io.holdfast.v1.TypedValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -46,6 +48,8 @@ final class RequestJson {
     private static final int MESSAGE_CHARACTERS_MAX = 300;
     private static final String BASE64 = "Base64";
     private static final BaseEncoding BASE64_ENCODING = BaseEncoding.base64();
+    private static final FieldDescriptor TYPED_TEXT =
+            TypedValue.getDescriptor().findFieldByNumber(TypedValue.TEXT_FIELD_NUMBER);
     private static final ObjectMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(DEPTH_MAX)
@@ -259,7 +263,9 @@ final class RequestJson {
     static boolean isOfRecord(FieldDescriptor field) {
         return field.getType() == FieldDescriptor.Type.BYTES
                 && (field.getContainingType().equals(Record.getDescriptor())
-                        || field.getContainingType().equals(Header.getDescriptor()));
+                        || field.getContainingType().equals(Header.getDescriptor())
+                        || field.getContainingType().equals(PublishToExchangeRequest.getDescriptor())
+                        || field.equals(TYPED_TEXT));
     }
 
     private static JsonNode bytes(JsonNode value) {
@@ -281,9 +287,29 @@ final class RequestJson {
         if (isOfRecord(field)) {
             return bytes(given);
         }
-        if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE || field.isMapField()) {
+        if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
             return given;
         }
-        return given instanceof ObjectNode object ? message(field.getMessageType(), object) : given;
+        if (!(given instanceof ObjectNode object)) {
+            return field.getMessageType().equals(TypedValue.getDescriptor()) ? typed(given) : given;
+        }
+        if (!field.isMapField()) {
+            return message(field.getMessageType(), object);
+        }
+        FieldDescriptor values = field.getMessageType().getFields().get(1);
+        object.properties().forEach(entry -> entry.setValue(value(values, entry.getValue())));
+        return object;
+    }
+
+    /** A plain value of JSON stands for a typed one. */
+    private static JsonNode typed(JsonNode plain) {
+        ObjectNode typed = JSON.createObjectNode();
+        return switch (plain.getNodeType()) {
+            case NULL -> typed;
+            case BOOLEAN -> typed.set("flag", plain);
+            case STRING -> typed.set("text", bytes(plain));
+            case NUMBER -> typed.set(plain.isIntegralNumber() ? "int64" : "float64", plain);
+            default -> plain;
+        };
     }
 }

@@ -1,0 +1,98 @@
+package io.holdfast.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/**
+ * The names that declared queues and exchanges have among topics and permissions.
+ *
+ * <p>A queue's topic has the queue's name. Each byte that a topic's name cannot have is {@code _-} and two hexadecimal digits, and so is a
+ * character that would make the name ambiguous or reserved. Outside the namespace "/", {@code _ns.NAMESPACE.} comes first. No two queues share
+ * a topic, and a prefix of a queue's name gives a prefix of its topic.
+ */
+public final class DeclaredNames {
+    /** The namespace that always exists. */
+    public static final String ROOT = "/";
+
+    /** The queue group of each logged queue. */
+    public static final String GROUP = "declared";
+
+    /** Leaves room for the name of the dead-letter topic. */
+    private static final int TOPIC_CHARACTERS_MAX =
+            249 - DeadLetterTopics.name("", GROUP).length();
+
+    private static final String ESCAPE = "_-";
+    /** No text in UTF-8 has this byte. */
+    private static final String DIGEST = ESCAPE + "FF";
+
+    private static final int DIGEST_CHARACTERS = 32;
+    private static final String NAMESPACE = "_ns.";
+    private static final Pattern RESERVED =
+            Pattern.compile("\\.\\.?|__consumer-groups|(__holdfast|_ns\\.).*", Pattern.DOTALL);
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private DeclaredNames() {}
+
+    /** Clients write the namespace "/" in several ways, depending on how they read the path of their URL. */
+    public static String namespace(String given) {
+        return given.isEmpty() || given.equals("//") ? ROOT : given;
+    }
+
+    /** The topic of a logged queue. The permissions on this name apply to a temporary queue too. A name that is too long ends with a digest. */
+    public static String topic(String namespace, String queue) {
+        String whole = namespace.equals(ROOT)
+                ? escaped(queue, true, RESERVED.matcher(queue).matches())
+                : NAMESPACE + escaped(namespace, false, false) + "." + escaped(queue, true, false);
+        if (whole.length() <= TOPIC_CHARACTERS_MAX) {
+            return whole;
+        }
+        return whole.substring(0, TOPIC_CHARACTERS_MAX - DIGEST.length() - DIGEST_CHARACTERS)
+                + DIGEST
+                + Hashing.sha256().hashString(whole, UTF_8).toString().substring(0, DIGEST_CHARACTERS);
+    }
+
+    /** The resource of a permission on topics that stands for a queue, or for all whose names begin with what comes before a final *. */
+    public static String topics(String namespace, String pattern) {
+        return pattern.endsWith("*")
+                ? topic(namespace, pattern.substring(0, pattern.length() - 1)) + "*"
+                : topic(namespace, pattern);
+    }
+
+    /** The resource of a permission on an exchange. */
+    public static String exchange(String namespace, String exchange) {
+        return (namespace.equals(ROOT) ? "" : namespace.replace("%", "%25").replace("/", "%2F")) + "/" + exchange;
+    }
+
+    private static String escaped(String name, boolean keepsDots, boolean isReserved) {
+        byte[] bytes = name.getBytes(UTF_8);
+        StringBuilder text = new StringBuilder(bytes.length);
+        for (int i = 0; i < bytes.length; i++) {
+            boolean isPlain = bytes[i] == '.' ? keepsDots : isPlain(bytes[i]) && !looksEscaped(bytes, i);
+            if (isPlain && !(isReserved && i == 0)) {
+                text.append((char) bytes[i]);
+            } else {
+                HEX.toHexDigits(text.append(ESCAPE), bytes[i]);
+            }
+        }
+        return text.toString();
+    }
+
+    private static boolean isPlain(byte one) {
+        return isHex(one) || (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || one == '_' || one == '-';
+    }
+
+    private static boolean looksEscaped(byte[] bytes, int at) {
+        return at + 3 < bytes.length
+                && bytes[at] == '_'
+                && bytes[at + 1] == '-'
+                && isHex(bytes[at + 2])
+                && isHex(bytes[at + 3]);
+    }
+
+    private static boolean isHex(byte one) {
+        return (one >= '0' && one <= '9') || (one >= 'A' && one <= 'F');
+    }
+}
