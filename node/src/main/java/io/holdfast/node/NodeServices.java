@@ -105,7 +105,7 @@ final class NodeServices {
             gateways.start(registration);
         }
         if (base.http != null) {
-            base.http.serve(gateway, logins);
+            base.http.serve(gateway, logins, gateways.webSockets());
         }
     }
 

@@ -48,8 +48,12 @@ public final class CommandConnection {
     private final IncomingFrames frames;
     private final OutgoingBytes output;
     private final Protocol protocol;
+    /** Null on a plain socket. */
+    private final @Nullable WebSocketFrames webSocket;
+
     private int pauses;
     private boolean isClosing;
+    private boolean hasInputEnded;
 
     /** What a gateway does with one connection. On the event loop; no method may block. An exception closes the connection. */
     public interface Protocol {
@@ -69,10 +73,15 @@ public final class CommandConnection {
         void closed();
     }
 
-    /** Takes over the channel of the socket. */
+    /**
+     * Takes over the channel of the socket.
+     *
+     * @param overWebSocket null on a plain socket
+     */
     CommandConnection(
             ClientSocket socket,
             CommandGateway gateway,
+            @Nullable WebSocketUse overWebSocket,
             Logins logins,
             ArrivalMemory memory,
             Function<Runnable, Backlog> backlogs,
@@ -83,11 +92,21 @@ public final class CommandConnection {
         this.executor = executor;
         Events events = new Events();
         this.frames = new IncomingFrames(channel, memory, events);
-        this.output =
-                new OutgoingBytes(channel, backlogs.apply(() -> execute(this::evict)), () -> execute(frames::resume));
+        this.webSocket = overWebSocket == null ? null : new WebSocketFrames(overWebSocket, this::endInput);
+        this.output = new OutgoingBytes(
+                channel, webSocket, backlogs.apply(() -> execute(this::evict)), () -> execute(frames::resume));
         this.protocol = gateway.connected(this);
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW));
+        if (webSocket != null) {
+            channel.pipeline().addLast(webSocket);
+        }
         channel.pipeline().addLast(frames, events);
+    }
+
+    /** Starts the protocol. A connection that was made before its channel became active does so itself. */
+    void open() {
+        login.startDeadline(protocol::loginTimedOut);
+        protocol.opened();
     }
 
     /** Any thread. */
@@ -163,7 +182,20 @@ public final class CommandConnection {
             pauses--;
             first.run();
             frames.resume();
+            closeIfInputIsHandled();
         });
+    }
+
+    /** Commands that have arrived before the client's close of WebSocket still count. */
+    private void endInput() {
+        hasInputEnded = true;
+        closeIfInputIsHandled();
+    }
+
+    private void closeIfInputIsHandled() {
+        if (hasInputEnded && pauses == 0) {
+            close();
+        }
     }
 
     /** Whether the node keeps the client waiting. Its silence then means nothing. */
@@ -222,8 +254,7 @@ public final class CommandConnection {
     private final class Events extends ChannelDuplexHandler implements IncomingFrames.Receiver {
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            login.startDeadline(protocol::loginTimedOut);
-            protocol.opened();
+            open();
         }
 
         @Override

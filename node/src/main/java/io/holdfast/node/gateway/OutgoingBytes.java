@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import com.google.common.primitives.Bytes;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.EventLoops;
 import io.netty.buffer.ByteBuf;
@@ -32,9 +33,11 @@ public final class OutgoingBytes {
     /** A smaller frame is joined first, because each write to a buffer costs more than copying it. */
     private static final int JOINED_BYTES_MAX = 512;
 
+    private static final byte[] NOTHING = {};
     private static final ThreadLocal<byte[]> JOINED = ThreadLocal.withInitial(() -> new byte[JOINED_BYTES_MAX]);
 
     private final Channel channel;
+    private final @Nullable WebSocketFrames webSocket;
     private final Backlog backlog;
     private final Runnable onFewAnswers;
     private final Runnable send = this::send;
@@ -60,9 +63,13 @@ public final class OutgoingBytes {
         }
     }
 
-    /** @param onFewAnswers runs when {@link #hasManyAnswers} becomes false */
-    OutgoingBytes(Channel channel, Backlog backlog, Runnable onFewAnswers) {
+    /**
+     * @param webSocket makes one message of the bytes of each call; null on a plain socket
+     * @param onFewAnswers runs when {@link #hasManyAnswers} becomes false
+     */
+    OutgoingBytes(Channel channel, @Nullable WebSocketFrames webSocket, Backlog backlog, Runnable onFewAnswers) {
         this.channel = channel;
+        this.webSocket = webSocket;
         this.backlog = backlog;
         this.onFewAnswers = onFewAnswers;
     }
@@ -81,7 +88,8 @@ public final class OutgoingBytes {
         return hasEnded;
     }
 
-    public synchronized void answer(byte[] frame) {
+    public synchronized void answer(byte[] bytes) {
+        byte[] frame = webSocket == null ? bytes : webSocket.message(bytes, bytes.length);
         Chunk chunk = room(frame.length);
         if (chunk != null) {
             chunk.bytes.writeBytes(frame);
@@ -90,8 +98,10 @@ public final class OutgoingBytes {
         }
     }
 
-    /** Adds the first {@code length} bytes, which deliver messages of a queue. */
-    public synchronized void delivery(byte[] frames, int length) {
+    /** Adds the first {@code count} bytes, which deliver messages of a queue. */
+    public synchronized void delivery(byte[] bytes, int count) {
+        byte[] frames = webSocket == null ? bytes : webSocket.message(bytes, count);
+        int length = webSocket == null ? count : frames.length;
         Chunk chunk = room(length);
         if (chunk != null) {
             chunk.bytes.writeBytes(frames, 0, length);
@@ -130,6 +140,14 @@ public final class OutgoingBytes {
      * @return false if the message is dropped
      */
     public synchronized boolean message(byte[] head, byte[] middle, byte[] tail) {
+        if (webSocket == null) {
+            return offer(head, middle, tail);
+        }
+        byte[] whole = Bytes.concat(head, middle, tail);
+        return offer(webSocket.message(whole, whole.length), NOTHING, NOTHING);
+    }
+
+    private boolean offer(byte[] head, byte[] middle, byte[] tail) {
         int size = head.length + middle.length + tail.length;
         Chunk chunk = !hasEnded && backlog.offer(size) ? room(size) : null;
         if (chunk == null) {
@@ -230,7 +248,7 @@ public final class OutgoingBytes {
         for (Chunk chunk = take(); chunk != null; chunk = take()) {
             write(chunk);
         }
-        return channel.writeAndFlush(Unpooled.EMPTY_BUFFER);
+        return channel.writeAndFlush(webSocket == null ? Unpooled.EMPTY_BUFFER : webSocket.lastFrame());
     }
 
     /** The connection has closed. */

@@ -6,6 +6,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The gateways whose ports are set. Started and stopped by one thread. */
 public final class RunningGateways implements Closeable {
@@ -40,14 +42,26 @@ public final class RunningGateways implements Closeable {
         if (gateway instanceof RequestGateway requests) {
             new GatewayConnection(socket, requests, logins, rates, arrivals, context.executor());
         } else {
-            new CommandConnection(
-                    socket,
-                    (CommandGateway) gateway,
-                    logins,
-                    arrivals,
-                    context.subjects()::openBacklog,
-                    context.executor());
+            connect((CommandGateway) gateway, socket, null);
         }
+    }
+
+    private CommandConnection connect(CommandGateway gateway, ClientSocket socket, @Nullable WebSocketUse webSocket) {
+        return new CommandConnection(
+                socket, gateway, webSocket, logins, arrivals, context.subjects()::openBacklog, context.executor());
+    }
+
+    /** Those that the HTTP port serves too. */
+    public List<WebSocketGateway> webSockets() {
+        List<WebSocketGateway> served = new ArrayList<>();
+        for (Gateway gateway : gateways) {
+            if (gateway instanceof CommandGateway commands && commands.webSocket() != null) {
+                WebSocketUse use = Objects.requireNonNull(commands.webSocket());
+                served.add(new WebSocketGateway(
+                        use, socket -> connect(commands, socket, use).open()));
+            }
+        }
+        return served;
     }
 
     /** See {@link Gateway#drain}. */

@@ -99,9 +99,16 @@ public final class EmbeddedGateways {
     }
 
     public CommandConnection connectCommands(EmbeddedChannel channel, CommandGateway gateway) {
+        return connectCommands(channel, gateway, null);
+    }
+
+    /** @param overWebSocket null for a plain socket */
+    public CommandConnection connectCommands(
+            EmbeddedChannel channel, CommandGateway gateway, WebSocketUse overWebSocket) {
         CommandConnection connection = new CommandConnection(
                 new ClientSocket(channel, users, memory),
                 gateway,
+                overWebSocket,
                 logins,
                 new ArrivalMemory(memory, Timer.of(timer)),
                 router::openBacklog,

@@ -10,13 +10,15 @@ final class AllPages implements Pages {
     private final HealthPages health;
     private final StaticFiles files;
     private volatile @Nullable ApiPages api;
+    private volatile @Nullable WebSocketPages webSockets;
 
     AllPages(HealthPages health, StaticFiles files) {
         this.health = health;
         this.files = files;
     }
 
-    void serve(ApiPages newApi) {
+    void serve(ApiPages newApi, WebSocketPages newWebSockets) {
+        webSockets = newWebSockets;
         api = newApi;
         health.checkBy(newApi.callers());
     }
@@ -26,10 +28,11 @@ final class AllPages implements Pages {
         if (HealthPages.has(head.path())) {
             return health.open(head);
         }
-        if (!head.path().equals("/v1") && !head.path().startsWith("/v1/")) {
+        boolean isWebSocket = head.path().equals(WebSocketPages.PATH);
+        if (!isWebSocket && !head.path().equals("/v1") && !head.path().startsWith("/v1/")) {
             return files.open(head);
         }
-        ApiPages started = api;
+        Pages started = isWebSocket ? webSockets : api;
         if (started == null) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_UNAVAILABLE,

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.holdfast.node.gateway.ClientSocket;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,20 +15,22 @@ import org.jspecify.annotations.Nullable;
  * The answer to a request.
  *
  * @param stream sends the body, which goes on until the client or the node ends it; null if {@code body} is all of it
+ * @param upgrade takes over the connection after the answer; null if the connection goes on with HTTP
  */
 record Answer(
         int status,
         String type,
         ByteString body,
         Map<String, String> headers,
-        @Nullable Consumer<EventStream> stream) {
+        @Nullable Consumer<EventStream> stream,
+        @Nullable Consumer<ClientSocket> upgrade) {
 
     static final String JSON = "application/json";
     static final String EVENTS = "text/event-stream";
 
     /** @param body must not change afterwards */
     static Answer of(int status, String type, byte[] body) {
-        return new Answer(status, type, UnsafeByteOperations.unsafeWrap(body), Map.of(), null);
+        return new Answer(status, type, UnsafeByteOperations.unsafeWrap(body), Map.of(), null, null);
     }
 
     static Answer text(int status, String text) {
@@ -41,7 +44,11 @@ record Answer(
 
     static Answer events(Consumer<EventStream> stream) {
         // Proxies such as nginx would hold the events back otherwise.
-        return new Answer(200, EVENTS, ByteString.EMPTY, Map.of("X-Accel-Buffering", "no"), stream);
+        return new Answer(200, EVENTS, ByteString.EMPTY, Map.of("X-Accel-Buffering", "no"), stream, null);
+    }
+
+    static Answer upgrade(Consumer<ClientSocket> protocol) {
+        return new Answer(101, "", ByteString.EMPTY, Map.of(), null, protocol);
     }
 
     /** The same answer with another header, or another value for it. */
@@ -54,6 +61,7 @@ record Answer(
                         .putAll(headers)
                         .put(header, value)
                         .buildKeepingLast(),
-                stream);
+                stream,
+                upgrade);
     }
 }

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -27,6 +28,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,6 +203,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         state = State.ANSWERING;
         forgetBody();
         HttpResponseStatus status = HttpResponseStatus.valueOf(answer.status());
+        if (answer.upgrade() != null) {
+            upgrade(answer, answer.upgrade());
+            return;
+        }
         if (answer.stream() != null && !wantsHeadersOnly) {
             stopTimeout();
             DefaultHttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
@@ -231,6 +237,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 channel.close();
             }
         });
+    }
+
+    /** A client must wait for this answer. Whatever else it has sent is lost. */
+    private void upgrade(Answer answer, Consumer<ClientSocket> protocol) {
+        stopTimeout();
+        if (!channel.isActive() || !early.isEmpty()) {
+            channel.close();
+            return;
+        }
+        DefaultFullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+        answer.headers().forEach(response.headers()::set);
+        channel.writeAndFlush(response);
+        channel.pipeline().remove(this).remove(HttpServerCodec.class);
+        protocol.accept(socket);
     }
 
     private static void addHeaders(HttpHeaders headers, Answer answer) {

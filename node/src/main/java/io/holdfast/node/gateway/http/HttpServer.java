@@ -7,11 +7,13 @@ import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayPort;
 import io.holdfast.node.gateway.GatewayPorts;
 import io.holdfast.node.gateway.Logins;
+import io.holdfast.node.gateway.WebSocketGateway;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -62,9 +64,9 @@ public final class HttpServer implements Closeable {
                         .addLast(new HttpServerCodec(limits), new HttpConnection(socket, pages, Timeouts.DEFAULT)));
     }
 
-    /** Answers calls of the API from now on, and checks who reads the metrics. */
-    public void serve(GatewayContext gateway, Logins logins) {
-        pages.serve(new ApiPages(gateway, logins));
+    /** Answers calls of the API and handshakes of WebSocket from now on, and checks who reads the metrics. */
+    public void serve(GatewayContext gateway, Logins logins, List<WebSocketGateway> webSockets) {
+        pages.serve(new ApiPages(gateway, logins), new WebSocketPages(SiteCheck.of(gateway.config()), webSockets));
     }
 
     @Override

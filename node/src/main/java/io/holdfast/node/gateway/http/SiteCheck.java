@@ -64,11 +64,7 @@ final class SiteCheck {
 
     /** @throws Refusal if the request is from another site */
     void check(RequestHead head) {
-        String host = head.header("Host").toLowerCase(Locale.ROOT);
-        if (names != Names.ALL && !isOwn(host)) {
-            throw foreign("use an IP address, or add the name to listen.http-hosts: " + host
-                    + " could be a name that another site has made lead here");
-        }
+        String host = ownHost(head);
         String site = head.header("Sec-Fetch-Site");
         boolean isLink = head.isGet() && head.header("Sec-Fetch-Mode").equals("navigate");
         if (!isLink && (site.equals("cross-site") || site.equals("same-site"))) {
@@ -79,6 +75,30 @@ final class SiteCheck {
             throw foreign("send requests from the node's own pages, or without a browser: this one is from " + origin
                     + ". If that is a proxy of this node, add it to listen.http-hosts");
         }
+    }
+
+    /**
+     * Browsers name the page in each handshake. So a page of another site can use WebSocket if it is configured, although it cannot use the
+     * API.
+     *
+     * @throws Refusal if the handshake is from any other site
+     */
+    void checkWebSocket(RequestHead head) {
+        String host = ownHost(head);
+        String origin = head.header("Origin");
+        if (!origin.isEmpty()
+                && !isOwnPage(origin, host, head.header("Sec-Fetch-Site").equals("same-origin"))) {
+            throw foreign("add the page's NAME:PORT to listen.http-hosts: this connection is from " + origin);
+        }
+    }
+
+    private String ownHost(RequestHead head) {
+        String host = head.header("Host").toLowerCase(Locale.ROOT);
+        if (names != Names.ALL && !isOwn(host)) {
+            throw foreign("use an IP address, or add the name to listen.http-hosts: " + host
+                    + " could be a name that another site has made lead here");
+        }
+        return host;
     }
 
     private static Refusal foreign(String message) {

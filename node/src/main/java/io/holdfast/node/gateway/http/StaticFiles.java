@@ -67,7 +67,7 @@ final class StaticFiles implements Pages {
         }
         boolean isKnown = head.header("If-None-Match").contains(file.tag);
         return Opened.withoutBody(
-                new Answer(isKnown ? 304 : 200, file.type, isKnown ? ByteString.EMPTY : file.bytes, HEADERS, null)
+                new Answer(isKnown ? 304 : 200, file.type, isKnown ? ByteString.EMPTY : file.bytes, HEADERS, null, null)
                         .with("ETag", file.tag)
                         .with("Cache-Control", caching(head.path())));
     }

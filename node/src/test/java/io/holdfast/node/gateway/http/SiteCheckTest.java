@@ -30,6 +30,19 @@ class SiteCheckTest {
         return RequestHead.of(method, "/v1/topics", all, EmbeddedGateways.socket());
     }
 
+    @Test
+    void shouldOpenWebSocketOnlyToOwnAndConfiguredPages() {
+        RequestHead configured =
+                head(HttpMethod.GET, HERE, "Origin", "http://plain.example.com:8080", "Sec-Fetch-Site", "cross-site");
+
+        assertThatCode(() -> reachable.checkWebSocket(configured)).doesNotThrowAnyException();
+        assertThatCode(() -> local.checkWebSocket(head(HttpMethod.GET, HERE, "Origin", "http://" + HERE)))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> secured.checkWebSocket(configured)).hasMessageContaining("listen.http-hosts");
+        assertThatThrownBy(() -> local.checkWebSocket(head(HttpMethod.GET, "rebound.example.com")))
+                .hasMessageContaining("listen.http-hosts");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
