@@ -44,6 +44,7 @@ public final class ClusterState {
 
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
     private final DamagedReplicas damaged;
+    private final NodeProcesses processes;
     private final Map<Integer, Map<String, String>> gatewayAddresses = new ConcurrentHashMap<>();
 
     private volatile boolean isLoading;
@@ -61,6 +62,7 @@ public final class ClusterState {
         this.formedWith = formedWith;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
+        this.processes = new NodeProcesses(nodeId, System.currentTimeMillis(), this::changed);
         this.damaged = new DamagedReplicas(nodeId, group -> {
             PartitionReplica replica = replicas.get(group);
             return replica == null || replica.damage() != null;
@@ -285,6 +287,10 @@ public final class ClusterState {
                 .filter(node -> node == nodeId || !isDown(node))
                 .count();
         return 2 * answering <= nodes;
+    }
+
+    public NodeProcesses processes() {
+        return processes;
     }
 
     public void setDown(int node, boolean isDown) {

@@ -105,6 +105,7 @@ public final class PeerWatch implements Closeable {
                 if (watched.containsKey(node)) {
                     state.setDown(node, !answers);
                     if (answers) {
+                        state.processes().answered(node, answer.getProcess());
                         state.setGatewayAddresses(node, answer.getGatewayAddressesMap());
                         state.damaged()
                                 .reported(
@@ -177,10 +178,12 @@ public final class PeerWatch implements Closeable {
         int colon = address.lastIndexOf(':');
         InetSocketAddress target =
                 new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        long process = state.processes().latest(node);
         if (PortWatch.isDeserted(
                 target, () -> closed || channels.to(address).getState(false) == ConnectivityState.READY)) {
             LOG.info("node {} has stopped: no process listens at {}", node, address);
             state.setDown(node, true);
+            state.processes().ended(node, process);
             electWithout(node);
         }
     }

@@ -125,6 +125,7 @@ public final class NodeOperations {
         ClusterState known = state;
         if (known != null) {
             response.setMetadataVersion(known.image().version());
+            response.setProcess(known.processes().own());
             known.damaged().here().keySet().stream().limit(DAMAGED_MAX).forEach(group -> {
                 ByteString id = ByteString.copyFrom(group.bytes());
                 response.addDamagedGroupIds(id);
