@@ -41,6 +41,11 @@ final class ActiveMembers {
         return turn.member.equals(member);
     }
 
+    /** Ends the turn of a member at once, if it has the turn. */
+    synchronized void left(long groupId, String member) {
+        turns.computeIfPresent(groupId, (id, turn) -> turn.member.equals(member) ? null : turn);
+    }
+
     synchronized void clear() {
         turns.clear();
     }

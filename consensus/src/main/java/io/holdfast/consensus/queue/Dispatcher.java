@@ -43,6 +43,11 @@ final class Dispatcher {
         activeMembers.seen(groupId, member, System.nanoTime());
     }
 
+    /** Records that a member wants no more records. */
+    void left(long groupId, String member) {
+        activeMembers.left(groupId, member);
+    }
+
     void clear() {
         activeMembers.clear();
         credits.clear();

@@ -78,6 +78,14 @@ final class Explanation {
         if (failure != null) {
             answer.setLastFailure(failure.reason());
         }
+        if (KeptLeases.isKept(status)) {
+            return answer.setPhase(RecordPhase.RECORD_PHASE_LEASED)
+                    .addExplanation("Member '" + status.member() + "' holds its lease, delivery number "
+                            + status.delivered() + ", for " + text(clockMs - status.leasedMs()) + ".")
+                    .addExplanation("The lease does not expire: it lasts until the consumer settles the record, or its"
+                            + " connection or node ends.")
+                    .build();
+        }
         switch (status.phase()) {
             case RUN_PHASE_LEASED -> {
                 answer.setPhase(RecordPhase.RECORD_PHASE_LEASED)

@@ -55,6 +55,7 @@ public final class QueueCoordinator {
     private final SettleRates rates = new SettleRates();
     private final QueueViews views;
     private final OperatorRequests operators;
+    private final KeptLeases kept;
     private final DeadLetterSource deadLetters;
     private final CommandQueue<QueueRequest, QueueReply> requests;
     /** Whether {@link #tick} is needed: leases expire and retries become due as time passes. */
@@ -77,6 +78,7 @@ public final class QueueCoordinator {
         waiters = new ReadyWaiters(partition, executor, dispatcher::canAcquire);
         views = new QueueViews(partition, dispatcher, selective, records, clock, waiters, rates);
         operators = new OperatorRequests(partition, this, policies, records);
+        kept = new KeptLeases(partition, this, dispatcher, clock, waiters);
         deadLetters = new DeadLetterSource(partition, this, records, executor);
         EarlyLeases earlyLeases = new EarlyLeases(partition, dispatcher, records, waiters, this::release);
         requests = new CommandQueue<>(
@@ -169,6 +171,7 @@ public final class QueueCoordinator {
                                 .setOffset(record.offset())
                                 .setLeaseId(record.leaseId())
                                 .setOutcome(Outcome.OUTCOME_RELEASE)
+                                .setUnseen(record.leaseMs() == KeptLeases.LEASE_MS)
                                 .build())
                         .toList());
     }
@@ -204,6 +207,10 @@ public final class QueueCoordinator {
     /** Changes groups for operators. */
     public OperatorRequests operators() {
         return operators;
+    }
+
+    public KeptLeases kept() {
+        return kept;
     }
 
     public SelectiveGroups selective() {

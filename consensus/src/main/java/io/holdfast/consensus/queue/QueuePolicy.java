@@ -43,7 +43,7 @@ public record QueuePolicy(
                 start,
                 Durations.toMillis(config.getLease()),
                 leaseTotalMaxMs(config),
-                config.getFailuresMax(),
+                config.getUnlimitedFailures() ? Integer.MAX_VALUE : config.getFailuresMax(),
                 Durations.toMillis(config.getRetryDelay()),
                 Durations.toMillis(config.getRetryDelayMax()),
                 config.getInFlightMax(),
@@ -88,6 +88,9 @@ public record QueuePolicy(
      * @param askedMs duration that the member asked for; 0 for the group's default
      */
     long leaseMs(long askedMs) {
+        if (askedMs == KeptLeases.LEASE_MS) {
+            return askedMs;
+        }
         return askedMs == 0 ? leaseMs : Math.min(askedMs, leaseTotalMaxMs);
     }
 
@@ -130,7 +133,7 @@ public record QueuePolicy(
     /** Whether a member holds such a record. It gets no other record until that one is settled. */
     boolean holdsSuspect(QueueState state, String member) {
         StatusRange alone = state.runs().alone().get(member);
-        return alone != null && isSuspect(alone.status());
+        return alone != null && !KeptLeases.isMember(member) && isSuspect(alone.status());
     }
 
     /** Whether the group wants only some records. This never changes. */

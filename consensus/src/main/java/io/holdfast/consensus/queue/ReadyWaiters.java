@@ -186,6 +186,14 @@ final class ReadyWaiters {
         all().forEach(waiter -> waiter.fail(refusal));
     }
 
+    /** Ends one wait; see {@link Waiter#fail}. Returns false if it is not a wait of this partition. */
+    boolean fail(CompletableFuture<List<LeasedRecord>> wait, Refusal refusal) {
+        List<Waiter> found =
+                all().stream().filter(waiter -> waiter.ready == wait).toList();
+        found.forEach(waiter -> waiter.fail(refusal));
+        return !found.isEmpty();
+    }
+
     /** A copy, because waiters are removed as they are notified. */
     private synchronized List<Waiter> all() {
         return List.copyOf(waiters);

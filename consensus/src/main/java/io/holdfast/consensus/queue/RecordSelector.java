@@ -149,7 +149,10 @@ final class RecordSelector {
             boolean over = found == null || TimeToLive.isOver(found, wallMs);
             if (over && status.phase() == RunPhase.RUN_PHASE_READY) {
                 expired.add(offset);
-            } else if (found != null && policy.isSuspect(status) && isReady(status, found)) {
+            } else if (found != null
+                    && policy.isSuspect(status)
+                    && !KeptLeases.isMember(member)
+                    && isReady(status, found)) {
                 if (leasedBy.containsKey(member) && chosen.isEmpty() && failedLongAgo(status)) {
                     isFree(status, found);
                     chosen.add(new Chosen(offset, found, false));

@@ -149,6 +149,7 @@ final class Settlements {
                 && next.getLeaseId() == before.getLeaseId()
                 && next.getOutcome() == before.getOutcome()
                 && next.getDelay().equals(before.getDelay())
+                && next.getUnseen() == before.getUnseen()
                 && next.hasDelay() == before.hasDelay()
                 && next.getReason().equals(before.getReason());
     }
@@ -165,6 +166,7 @@ final class Settlements {
                 .setRange(range)
                 .setLeaseId(settlement.getLeaseId())
                 .setOutcome(settlement.getOutcome())
+                .setUnseen(settlement.getUnseen())
                 .setReason(
                         reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX))
                 .setFailuresMax(policy.failuresMax())

@@ -41,6 +41,15 @@ public final class Credit {
         return granted;
     }
 
+    /** How much {@link #take} would grant now. It takes nothing, and treats {@code whenFree} in the same way. */
+    public synchronized int available(Runnable whenFree) {
+        if (taken >= limit) {
+            waiters.add(whenFree);
+            return 0;
+        }
+        return limit - taken;
+    }
+
     public void giveBack(int messages) {
         List<Runnable> woken;
         synchronized (this) {

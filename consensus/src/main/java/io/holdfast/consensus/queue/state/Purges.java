@@ -25,6 +25,9 @@ public final class Purges {
         if (phase == RunPhase.RUN_PHASE_DONE || phase == RunPhase.RUN_PHASE_DEAD) {
             return false;
         }
+        if (phase == RunPhase.RUN_PHASE_LEASED && purge.getSparesLeased()) {
+            return false;
+        }
         Status.Failure failure = status.failure();
         return purge.getPhasesCount() == 0
                 || (purge.getPhasesList().contains(phase) && failure != null && isPlanned(purge, failure));

@@ -160,7 +160,12 @@ public final class QueueState {
             StatusRange run, QueueSettle settle, long clockMs, AppliedEntry entry, QueueResult.Builder result) {
         switch (settle.getOutcome()) {
             case OUTCOME_ACCEPT -> progress.set(run, Status.DONE);
-            case OUTCOME_RELEASE -> progress.set(run, run.status().released());
+            case OUTCOME_RELEASE ->
+                progress.set(
+                        run,
+                        settle.getUnseen()
+                                ? run.status().unseen()
+                                : run.status().released());
             case OUTCOME_EXTEND -> extend(run, settle, clockMs, result);
             case OUTCOME_REJECT -> failures.add(run, limit(1, settle), 0, entry, settle.getReason());
             case OUTCOME_RETRY -> {

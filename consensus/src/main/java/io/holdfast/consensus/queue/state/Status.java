@@ -83,6 +83,11 @@ public record Status(
         return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, failed, failure, false, NO_TIME, null);
     }
 
+    /** Ready again, as if the last delivery had not happened. */
+    Status unseen() {
+        return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered - 1, failed, failure, false, NO_TIME, null);
+    }
+
     /** Ready again, with the number of failures reset to 0. */
     Status forgiven() {
         return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, 0, failure, false, NO_TIME, null);
