@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the requests of queue groups in the partitions that this node leads, each in one partition. {@link LocalLeases} leases records. Any
  * thread; every failure is a {@link Refusal}.
  */
-final class LocalQueues {
+public final class LocalQueues {
     private final ClusterState state;
     private final AppendValidator appends;
     private final TransactionGate transactions;
@@ -69,8 +69,13 @@ final class LocalQueues {
         this.metrics = metrics;
     }
 
+    /** Counts records that were leased after a wait, whose length says nothing about the node. */
+    public void countAcquired(int records) {
+        metrics.acquired(records);
+    }
+
     /** Settles records. Completes with one result per settlement, in order. */
-    CompletableFuture<List<SettleResult>> settle(RequestContext context, SettlePartitionRequest request) {
+    public CompletableFuture<List<SettleResult>> settle(RequestContext context, SettlePartitionRequest request) {
         GroupRow group = group(request.getGroupId());
         long started = System.nanoTime();
         return onLeader(
@@ -259,7 +264,7 @@ final class LocalQueues {
     }
 
     /** Completes with the number of records settled. */
-    CompletableFuture<Long> purge(PurgePartitionRequest request) {
+    public CompletableFuture<Long> purge(PurgePartitionRequest request) {
         return onLeader(
                 group(request.getGroupId()),
                 request.getPartition(),
@@ -299,7 +304,7 @@ final class LocalQueues {
         }
     }
 
-    PartitionReplica leader(GroupRow group, int partition) {
+    public PartitionReplica leader(GroupRow group, int partition) {
         return appends.leaderReplica(GroupId.ofPartition(group.getTopicId(), partition));
     }
 

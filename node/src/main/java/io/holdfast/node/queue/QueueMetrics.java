@@ -43,6 +43,10 @@ final class QueueMetrics {
         }
     }
 
+    void acquired(int records) {
+        acquired.mark(records);
+    }
+
     void acquired(int records, long nanos) {
         acquired.mark(records);
         acquireLatency.update(nanos, TimeUnit.NANOSECONDS);

@@ -10,6 +10,7 @@ import io.holdfast.node.transaction.TransactionGate;
 
 /** Adds the services of queue groups. Ends expired leases and moves dead letters. */
 public final class QueueServices implements AutoCloseable {
+    private final LocalQueues local;
     private final QueueOperations members;
     private final QueueTicker ticker;
 
@@ -19,7 +20,7 @@ public final class QueueServices implements AutoCloseable {
         QueueGroupDirectory groups = new QueueGroupDirectory(node, log::ends);
         LeaseTokens tokens = new LeaseTokens(state.clusterId());
         SplitPartitions split = new SplitPartitions(node, log.appends(), gates);
-        LocalQueues local = new LocalQueues(state, log.appends(), transactions, split, metrics, node.executor());
+        local = new LocalQueues(state, log.appends(), transactions, split, metrics, node.executor());
         LocalLeases leases = new LocalLeases(local, tokens, metrics, node.executor(), node.timer());
         LetterTopics letters = new LetterTopics(node, log);
         Redrive redrive = new Redrive(state, local, new DeadLetterReads(letters), node.forwarder());
@@ -32,6 +33,10 @@ public final class QueueServices implements AutoCloseable {
         node.api().add(new DeadLetterOperations(node.headers(), groups::get, letters, redrive).service());
         DeadLetterMover mover = new DeadLetterMover(state, node.metadata(), log.appends(), node.forwarder(), metrics);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
+    }
+
+    public LocalQueues local() {
+        return local;
     }
 
     @Override

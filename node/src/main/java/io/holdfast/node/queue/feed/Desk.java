@@ -1,0 +1,346 @@
+package io.holdfast.node.queue.feed;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.AcquireTerms;
+import io.holdfast.consensus.queue.KeptLeases;
+import io.holdfast.consensus.queue.LeasedRecord;
+import io.holdfast.internal.v1.AttendRequest;
+import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.Attendance;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.HeldLeases;
+import io.holdfast.internal.v1.LeasedRange;
+import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.TakeMode;
+import io.holdfast.internal.v1.TakeRequest;
+import io.holdfast.internal.v1.TakeResponse;
+import io.holdfast.internal.v1.TakenRecord;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.QueueOrder;
+import io.holdfast.v1.QueuePartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the feeds of one group at the leader of one partition. It outlasts hibernation, and is not stored: in each term it first asks all
+ * nodes for their feeds, and each feed for the leases that it knows of. Any thread.
+ */
+final class Desk {
+    /** Shorter than the silence after which the member of an exclusive group loses its turn. */
+    private static final Duration WAIT = Duration.ofSeconds(5);
+
+    /** A feed with consumers calls much more often. */
+    private static final int SILENT_TICKS_MAX = 60;
+
+    private static final TakeResponse NEEDS_HELD =
+            TakeResponse.newBuilder().setNeedsHeld(true).build();
+
+    /** The rest of the node. */
+    interface Surroundings {
+        /** The group with its current settings. */
+        GroupRow group();
+
+        /** Never fails. Has the answers of the nodes that gave one. */
+        CompletableFuture<Map<Integer, RollCallResponse>> rollCall();
+
+        boolean isGone(String member);
+
+        CompletableFuture<?> lastConsumerLeft();
+    }
+
+    private final long groupId;
+    private final PartitionReplica replica;
+    private final Surroundings node;
+    private final Serial serial;
+    private final Seats seats = new Seats();
+    private final Turns turns;
+
+    /** Calls that wait for the roll call. */
+    private final List<Runnable> delayed = new ArrayList<>();
+
+    private long term = -1;
+    private boolean isCallingRoll;
+    private boolean hadConsumers;
+    private long usedNanos;
+
+    /** The seat that has the turn of an exclusive group at the coordinator. */
+    private @Nullable Seat active;
+
+    Desk(long groupId, PartitionReplica replica, Surroundings node, Serial serial) {
+        this.groupId = groupId;
+        this.replica = replica;
+        this.node = node;
+        this.serial = serial;
+        turns = new Turns(new Coordinator(), serial);
+        usedNanos = serial.nanoTime();
+    }
+
+    PartitionReplica replica() {
+        return replica;
+    }
+
+    CompletableFuture<AttendResponse> attend(AttendRequest request) {
+        return call(() -> {
+            Attendance attendance = request.getAttendance();
+            Seat seat = seats.of(attendance.getMember());
+            if (request.getPartition() == 0 && seats.conflicts(attendance)) {
+                return CompletableFuture.completedFuture(
+                        AttendResponse.newBuilder().setConflict(true).build());
+            }
+            if (attendance.getVersion() >= seat.attendance.getVersion()) {
+                seat.attendance = attendance;
+            }
+            hadConsumers |= request.getConsumerLeft();
+            CompletableFuture<?> noted = consumersChanged();
+            CompletableFuture<Boolean> isReconciled = request.hasHeld()
+                    ? reconcile(seat, request.getHeld())
+                    : CompletableFuture.completedFuture(seat.isReconciled);
+            return noted.thenCombine(
+                    isReconciled,
+                    (ok, is) -> AttendResponse.newBuilder().setNeedsHeld(!is).build());
+        });
+    }
+
+    /** Releases the leases whose answers the feed has never received. Completes with false if a later list has replaced this one. */
+    private CompletableFuture<Boolean> reconcile(Seat seat, HeldLeases held) {
+        if (held.getEpoch() <= seat.epoch) {
+            return CompletableFuture.completedFuture(false);
+        }
+        seat.epoch = held.getEpoch();
+        seat.isReconciled = false;
+        turns.end((other, take) -> other == seat);
+        long begunTerm = term;
+        CompletableFuture<Void> released =
+                seat.busy.thenCompose(ok -> barrier()).thenCompose(ok -> releaseUnknown(seat, held));
+        seat.busyWith(released);
+        return released.thenApplyAsync(
+                ok -> {
+                    boolean isCurrent = seat.epoch == held.getEpoch() && term == begunTerm;
+                    seat.isReconciled |= isCurrent;
+                    return isCurrent;
+                },
+                serial::submit);
+    }
+
+    private CompletableFuture<Void> releaseUnknown(Seat seat, HeldLeases held) {
+        List<LeasedRange> unknown = kept().leasesOf(holder(seat), held.getLeasesList());
+        return unknown.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : replica.queues().whenActive().thenCompose(ok -> kept().release(groupId, unknown, true));
+    }
+
+    CompletableFuture<TakeResponse> take(TakeRequest request) {
+        return call(() -> {
+            Seat seat = seats.of(request.getMember());
+            if (!seat.isReconciled || seat.epoch != request.getEpoch()) {
+                return CompletableFuture.completedFuture(NEEDS_HELD);
+            }
+            if (isOutdated(seat, request)) {
+                return CompletableFuture.completedFuture(TakeResponse.getDefaultInstance());
+            }
+            usedNanos = serial.nanoTime();
+            CompletableFuture<List<LeasedRecord>> leased = turns.take(seat, request);
+            seat.busyWith(leased);
+            return leased.thenApply(records -> response(seat, request, records));
+        });
+    }
+
+    private static boolean isOutdated(Seat seat, TakeRequest take) {
+        return take.getMode() != TakeMode.TAKE_MODE_GET && take.getVersion() < seat.attendance.getVersion();
+    }
+
+    private TakeResponse response(Seat seat, TakeRequest request, List<LeasedRecord> records) {
+        TakeResponse.Builder response = TakeResponse.newBuilder();
+        for (LeasedRecord leased : records) {
+            response.addRecords(TakenRecord.newBuilder()
+                    .setOffset(leased.offset())
+                    .setLeaseId(leased.leaseId())
+                    .setDelivered(leased.delivered())
+                    .setRecord(RecordConversion.toApi(leased.record())));
+        }
+        if (records.isEmpty()) {
+            return response.build();
+        }
+        if (isExclusive() && seat == active) {
+            response.setActiveId(seat.attendance.getCandidate().getId());
+        } else if (isExclusive()) {
+            response.setActiveId(Feed.NOBODY);
+            kept().left(holder(seat));
+        }
+        return request.getMode() == TakeMode.TAKE_MODE_GET
+                ? response.setRemaining(progress().getReady()).build()
+                : response.setHasMore(kept().hasReady(groupId)).build();
+    }
+
+    CompletableFuture<QueueCounts> counts(boolean isUse) {
+        return barrier()
+                .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId))
+                .thenCompose(ok -> call(() -> {
+                    long now = serial.nanoTime();
+                    usedNanos = isUse || seats.consumers() > 0 ? now : usedNanos;
+                    QueuePartition progress = progress();
+                    return CompletableFuture.completedFuture(QueueCounts.newBuilder()
+                            .setReady(progress.getReady())
+                            .setHeld(progress.getLeased())
+                            .setConsumers(seats.consumers())
+                            .setUnusedFor(Durations.fromNanos(now - usedNanos))
+                            .build());
+                }));
+    }
+
+    /** Call it about once per second. */
+    void tick() {
+        serial.run(() -> {
+            if (!isCallingRoll) {
+                seats.all().forEach(seat -> seat.silentTicks++);
+                removeGone();
+                turns.endOlderThan(WAIT);
+            }
+        });
+    }
+
+    /** Sends the waiting feeds away, because this node no longer leads, or the group was deleted. */
+    void close() {
+        serial.run(() -> turns.end((seat, take) -> true));
+    }
+
+    // ---- the feeds
+
+    /** Runs work as a task, when the feeds of this term are known. */
+    private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<T> result = turn.thenCompose(ok -> {
+            removeGone();
+            return work.get();
+        });
+        serial.run(() -> {
+            if (!isCallingRoll && replica.queues().term() != term) {
+                callRoll();
+            }
+            if (isCallingRoll) {
+                delayed.add(() -> turn.complete(null));
+            } else {
+                turn.complete(null);
+            }
+        });
+        return result;
+    }
+
+    private void callRoll() {
+        term = replica.queues().term();
+        isCallingRoll = true;
+        seats.all().forEach(seat -> seat.isReconciled = false);
+        turns.end((seat, take) -> true);
+        node.rollCall()
+                .thenAccept(answers -> serial.run(() -> {
+                    answers.forEach(this::answered);
+                    isCallingRoll = false;
+                    List<Runnable> calls = List.copyOf(delayed);
+                    delayed.clear();
+                    consumersChanged();
+                    calls.forEach(Runnable::run);
+                }));
+    }
+
+    private void answered(int nodeId, RollCallResponse answer) {
+        Attendance attendance = answer.getAttendance();
+        for (Seat seat : seats.all()) {
+            FeedName name = FeedName.parse(seat.member);
+            if (name != null && name.node() == nodeId && !seat.member.equals(attendance.getMember())) {
+                seat.attendance = Attendance.getDefaultInstance();
+            }
+        }
+        if (answer.hasAttendance()) {
+            Seat seat = seats.of(attendance.getMember());
+            if (attendance.getVersion() >= seat.attendance.getVersion()) {
+                seat.attendance = attendance;
+                if (answer.getActive()) {
+                    seats.resume(seat);
+                }
+            }
+        }
+    }
+
+    private void removeGone() {
+        for (Seat seat : seats.all()) {
+            if (seat.silentTicks > SILENT_TICKS_MAX || node.isGone(seat.member)) {
+                seats.remove(seat);
+                turns.end((other, take) -> other == seat);
+                consumersChanged();
+            }
+        }
+    }
+
+    /** Completes when the consequences are carried out. It never fails. */
+    private CompletableFuture<?> consumersChanged() {
+        Seat before = active;
+        active = seats.active();
+        turns.end(Desk::isOutdated);
+        if (before != null && before != active) {
+            before.busy.thenRun(() -> kept().left(holder(before)));
+        }
+        boolean hasConsumers = seats.consumers() > 0;
+        boolean hasLastLeft = hadConsumers && !hasConsumers;
+        usedNanos = hadConsumers || hasConsumers ? serial.nanoTime() : usedNanos;
+        hadConsumers = hasConsumers;
+        return hasLastLeft ? node.lastConsumerLeft() : CompletableFuture.completedFuture(null);
+    }
+
+    // ---- the partition
+
+    private CompletableFuture<?> barrier() {
+        return GrpcFutures.outsideRequest(() -> Serial.caught(replica::barrier));
+    }
+
+    private boolean isExclusive() {
+        return node.group().getConfig().getOrder() == QueueOrder.QUEUE_ORDER_EXCLUSIVE;
+    }
+
+    private QueuePartition progress() {
+        return replica.queues().coordinator().views().counts(groupId);
+    }
+
+    private KeptLeases kept() {
+        return replica.queues().coordinator().kept();
+    }
+
+    private KeptLeases.Holder holder(Seat seat) {
+        return new KeptLeases.Holder(groupId, seat.member);
+    }
+
+    private final class Coordinator implements Turns.Source {
+        @Override
+        public CompletableFuture<List<LeasedRecord>> acquire(String member, AcquireTerms terms, boolean early) {
+            return GrpcFutures.outsideRequest(
+                    () -> Serial.caught(() -> replica.queues().acquire(groupId, member, terms, early)));
+        }
+
+        @Override
+        public CompletableFuture<List<LeasedRecord>> whenReady(String member, AcquireTerms terms) {
+            return Serial.caught(() -> replica.queues().whenReady(groupId, member, terms));
+        }
+
+        @Override
+        public void endWait(CompletableFuture<List<LeasedRecord>> wait) {
+            kept().endWait(wait);
+        }
+
+        @Override
+        public boolean mayTake(Seat seat) {
+            return seat == active || !isExclusive();
+        }
+
+        @Override
+        public boolean limitsMembers() {
+            return node.group().getConfig().getMemberInFlightMax() > 0;
+        }
+    }
+}

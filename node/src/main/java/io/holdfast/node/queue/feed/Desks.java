@@ -1,0 +1,190 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.AttendRequest;
+import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.CountQueueRequest;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.QueueFeedServiceGrpc;
+import io.holdfast.internal.v1.RollCallRequest;
+import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.TakeRequest;
+import io.holdfast.internal.v1.TakeResponse;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.queue.LocalQueues;
+import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.v1.QueueCounts;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The desks of the partitions that this node leads. Any thread; a call at another partition fails with NOT_LEADER. */
+final class Desks {
+    private static final Logger LOG = LoggerFactory.getLogger(Desks.class);
+    private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(2);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final NodeContext node;
+    private final ClusterState state;
+    private final LocalQueues queues;
+    private final GoneFeeds gone;
+    private final Function<RollCallRequest, RollCallResponse> ownFeeds;
+    private final Function<GroupRow, CompletableFuture<?>> lastConsumerLeft;
+    private final Timer timer;
+    private final Map<Place, Desk> desks = new ConcurrentHashMap<>();
+
+    private record Place(long groupId, int partition) {}
+
+    Desks(
+            NodeContext node,
+            LocalQueues queues,
+            GoneFeeds gone,
+            Function<RollCallRequest, RollCallResponse> ownFeeds,
+            Function<GroupRow, CompletableFuture<?>> lastConsumerLeft) {
+        this.node = node;
+        this.state = node.state();
+        this.queues = queues;
+        this.gone = gone;
+        this.ownFeeds = ownFeeds;
+        this.lastConsumerLeft = lastConsumerLeft;
+        timer = Timer.of(node.timer(), node.executor());
+    }
+
+    /** The operations that other nodes call. */
+    ApiService service() {
+        return ApiService.of(QueueFeedServiceGrpc.getServiceDescriptor())
+                .unary(QueueFeedServiceGrpc.getAttendMethod(), (context, request) -> attend(request))
+                .unary(QueueFeedServiceGrpc.getTakeMethod(), (context, request) -> take(request))
+                .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request))
+                .unary(
+                        QueueFeedServiceGrpc.getRollCallMethod(),
+                        (context, request) -> CompletableFuture.completedFuture(ownFeeds.apply(request)))
+                .build();
+    }
+
+    CompletableFuture<AttendResponse> attend(AttendRequest request) {
+        return desk(request.getGroupId(), request.getPartition()).attend(request);
+    }
+
+    CompletableFuture<TakeResponse> take(TakeRequest request) {
+        return desk(request.getGroupId(), request.getPartition()).take(request).thenApply(taken -> {
+            queues.countAcquired(taken.getRecordsCount());
+            return taken;
+        });
+    }
+
+    CompletableFuture<QueueCounts> count(CountQueueRequest request) {
+        return desk(request.getGroupId(), request.getPartition()).counts(request.getIsUse());
+    }
+
+    private Desk desk(long groupId, int partition) {
+        GroupRow group = state.queueGroup(groupId);
+        PartitionReplica replica = queues.leader(group, partition);
+        Place place = new Place(groupId, partition);
+        Desk known = desks.get(place);
+        if (known != null && known.replica() == replica) {
+            return known;
+        }
+        if (known != null && desks.remove(place, known)) {
+            known.close();
+        }
+        return desks.computeIfAbsent(
+                place,
+                absent -> new Desk(
+                        groupId, replica, new Surroundings(group, partition), new Serial(node.executor(), timer)));
+    }
+
+    /** Call it about once per second. */
+    void tick() {
+        desks.forEach((place, desk) -> {
+            GroupId partition = desk.replica().group().group();
+            // A partition that hibernates or wakes up has no ready leader for a moment, and keeps its desks.
+            if (state.image().groups().get(place.groupId) != null
+                    && state.replica(partition) == desk.replica()
+                    && state.leader(partition) == state.nodeId()) {
+                desk.tick();
+            } else if (desks.remove(place, desk)) {
+                desk.close();
+            }
+        });
+    }
+
+    private final class Surroundings implements Desk.Surroundings {
+        private final GroupRow first;
+        private final int partition;
+
+        Surroundings(GroupRow first, int partition) {
+            this.first = first;
+            this.partition = partition;
+        }
+
+        @Override
+        public GroupRow group() {
+            GroupRow current = state.image().groups().get(first.getGroupId());
+            return current == null ? first : current;
+        }
+
+        @Override
+        public CompletableFuture<Map<Integer, RollCallResponse>> rollCall() {
+            RollCallRequest request = RollCallRequest.newBuilder()
+                    .setGroupId(first.getGroupId())
+                    .setPartition(partition)
+                    .build();
+            Map<Integer, RollCallResponse> answers = new ConcurrentHashMap<>();
+            return CompletableFuture.allOf(state.image().nodes().keySet().stream()
+                            .filter(id -> id == state.nodeId() || !state.isDown(id))
+                            .map(id -> ask(id, request).thenAccept(answer -> answers.put(id, answer)))
+                            .toArray(CompletableFuture[]::new))
+                    .handle((ok, someFailed) -> answers); // a feed that was missed attends within seconds
+        }
+
+        private CompletableFuture<RollCallResponse> ask(int id, RollCallRequest request) {
+            return GrpcFutures.outsideRequest(() -> Serial.caught(() -> node.forwarder()
+                    .runOn(
+                            node.ownRequest().withDeadline(ROLL_CALL_TIMEOUT),
+                            id,
+                            () -> CompletableFuture.completedFuture(ownFeeds.apply(request)),
+                            channel ->
+                                    QueueFeedServiceGrpc.newFutureStub(channel).rollCall(request))));
+        }
+
+        @Override
+        public boolean isGone(String member) {
+            return gone.isGone(member);
+        }
+
+        /**
+         * Counts first, which confirms that this node still leads: to a leader that is cut off, all other feeds seem to have gone. After a
+         * failure, it tries again as long as this node leads.
+         */
+        @Override
+        public CompletableFuture<?> lastConsumerLeft() {
+            Desk desk = desks.get(new Place(first.getGroupId(), partition));
+            if (partition != 0 || desk == null) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return desk.counts(false)
+                    .thenComposeAsync(this::reportIfUnused, node.executor())
+                    .exceptionally(failure -> {
+                        LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
+                        timer.schedule(this::lastConsumerLeft, RETRY_NANOS);
+                        return null;
+                    });
+        }
+
+        private CompletableFuture<Void> reportIfUnused(QueueCounts counts) {
+            return counts.getConsumers() > 0
+                    ? CompletableFuture.completedFuture(null)
+                    : lastConsumerLeft.apply(group()).thenAccept(ok -> {});
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.Candidate;
+import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.Credit;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.queue.feed.LeasedMessage.Settling;
+import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All consumers of one queue group on this node, as one member of the group. It takes records for them in batches, and keeps the leases
+ * until they are settled. Its state is in memory, and belongs to its tasks. Any thread; no method blocks.
+ */
+public final class Feed {
+    /** As the id of the single active consumer: it is on another node. */
+    static final long NOBODY = -1;
+
+    /** A call waits this long for a leader. Settlements are repeated even after that. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final long BYTES_IN_FLIGHT = 2 << 20;
+    private static final long BYTES_PER_TAKE_MIN = 64 << 10;
+
+    final long groupId;
+    final String member;
+    final Leaders leaders;
+    final Roster roster;
+    final Rotation rotation = new Rotation(this::wake);
+
+    private final Serial serial;
+    private final List<Line> lines = new CopyOnWriteArrayList<>();
+    private final Queue<Settling> settlings = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isWaking = new AtomicBoolean();
+
+    private boolean hasSingleConsumer;
+    private int firstLine;
+
+    /** Gives the refusal for the name of a queue; null while the feed runs. */
+    private @Nullable Function<String, Refusal> ended;
+
+    /** One message, and how many more were ready. */
+    public record Got(LeasedMessage message, long remaining) {}
+
+    /** What can change about the group. */
+    record Shape(int partitions, boolean hasSingleConsumer) {}
+
+    Feed(long groupId, Shape shape, String member, Leaders leaders, Serial serial) {
+        this.groupId = groupId;
+        this.member = member;
+        this.leaders = leaders;
+        this.serial = serial;
+        roster = new Roster(member);
+        reshape(shape);
+    }
+
+    private void reshape(Shape shape) {
+        hasSingleConsumer = shape.hasSingleConsumer;
+        while (lines.size() < shape.partitions) {
+            lines.add(new Line(this, lines.size(), serial));
+        }
+    }
+
+    static Refusal noLeader(String queue) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                "try again later: the leader of queue '" + queue + "' has not answered for " + PATIENCE.toSeconds()
+                        + " s");
+    }
+
+    // ---- consumers
+
+    CompletableFuture<QueueConsumer> consume(QueueName queue, ConsumerTerms terms, MessageReceiver receiver) {
+        return call(() -> {
+            if (ended != null || !roster.allows(terms)) {
+                throw ended != null ? ended.apply(queue.name()) : Roster.conflict(queue.name());
+            }
+            Candidate candidate = Candidate.newBuilder()
+                    .setId(roster.nextVersion())
+                    .setPriority(terms.priority())
+                    .setSinceMs(System.currentTimeMillis())
+                    .build();
+            FeedConsumer consumer = new FeedConsumer(candidate, terms, queue, receiver, serial, this::proceed);
+            roster.add(consumer);
+            return consumer.admitted;
+        });
+    }
+
+    /** The leader of the first partition has recorded this version of the attendance. */
+    void admitted(long version) {
+        for (FeedConsumer consumer : waitingUpTo(version)) {
+            rotation.add(consumer);
+            consumer.admitted.complete(() -> cancel(consumer));
+        }
+    }
+
+    /** Without a new consumer, two leaders have admitted consumers that exclude each other. Those of this feed give way. */
+    void refused(long version) {
+        List<FeedConsumer> waiting = waitingUpTo(version);
+        if (!waiting.isEmpty() || version == roster.version()) {
+            (waiting.isEmpty() ? roster.all() : waiting).forEach(consumer -> end(consumer, Roster::conflict));
+        }
+    }
+
+    private List<FeedConsumer> waitingUpTo(long version) {
+        return roster.all().stream()
+                .filter(consumer -> !consumer.admitted.isDone() && consumer.candidate.getId() <= version)
+                .toList();
+    }
+
+    private CompletableFuture<Void> cancel(FeedConsumer consumer) {
+        return patiently(call(() -> remove(consumer)
+                ? allLines(line -> line.whenRecorded(roster.version()))
+                : CompletableFuture.completedFuture(null)));
+    }
+
+    private boolean remove(FeedConsumer consumer) {
+        rotation.remove(consumer);
+        consumer.stop();
+        return roster.remove(consumer);
+    }
+
+    private void end(FeedConsumer consumer, Function<String, Refusal> cause) {
+        remove(consumer);
+        consumer.ended(cause.apply(consumer.queue.name()));
+    }
+
+    // ---- messages
+
+    CompletableFuture<Optional<Got>> get(QueueName queue) {
+        long deadline = serial.nanoTime() + PATIENCE.toNanos();
+        return get(queue, deadline, ThreadLocalRandom.current().nextInt(lines.size()), lines.size());
+    }
+
+    private CompletableFuture<Optional<Got>> get(QueueName queue, long deadline, int line, int linesLeft) {
+        return call(() -> ended != null
+                        ? CompletableFuture.<Optional<Got>>failedFuture(ended.apply(queue.name()))
+                        : lines.get(line).get(queue, deadline))
+                .thenCompose(got -> got.isPresent() || linesLeft == 1
+                        ? CompletableFuture.completedFuture(got)
+                        : get(queue, deadline, (line + 1) % lines.size(), linesLeft - 1));
+    }
+
+    Rotation.Demand demand() {
+        return rotation.demand(this::takesPart);
+    }
+
+    boolean takesPart(FeedConsumer consumer) {
+        return !hasSingleConsumer || consumer == roster.candidate();
+    }
+
+    long bytesPerTake() {
+        return Math.max(BYTES_PER_TAKE_MIN, BYTES_IN_FLIGHT / lines.size());
+    }
+
+    /**
+     * The credit of a message that returns is freed only when its line knows of the return, so that no later message overtakes it. Other
+     * credit is freed here, which wakes the feeds that share it in the order in which they have waited.
+     */
+    void settle(Settling settling) {
+        settlings.add(settling);
+        if (!settling.returns()) {
+            freeCredit(settling);
+        }
+        wake();
+    }
+
+    private static void freeCredit(Settling settling) {
+        for (Credit credit : settling.message().credits) {
+            credit.giveBack(1);
+        }
+    }
+
+    /** Completes when the settlements so far have taken effect, or no leader has answered for long. It never fails. */
+    public CompletableFuture<Void> synced() {
+        return patiently(call(() -> {
+            collectSettlings();
+            return allLines(line -> line.settlements().applied());
+        }));
+    }
+
+    // ---- tasks
+
+    void wake() {
+        if (isWaking.compareAndSet(false, true)) {
+            serial.submit(() -> {
+                isWaking.set(false);
+                proceed();
+            });
+        }
+    }
+
+    /** Makes the calls that are due. No partition is always the first to ask for credit. */
+    void proceed() {
+        collectSettlings();
+        int count = lines.size();
+        int first = firstLine;
+        for (int i = 0; i < count; i++) {
+            Line line = lines.get((first + i) % count);
+            if (ended == null) {
+                line.proceed();
+            } else {
+                line.close(ended);
+            }
+        }
+    }
+
+    /** The line has begun a take, so the next one is the first to ask for credit. */
+    void took(int partition) {
+        firstLine = partition + 1;
+    }
+
+    private void collectSettlings() {
+        for (Settling settling = settlings.poll(); settling != null; settling = settlings.poll()) {
+            settling.message().line.settlements().add(settling);
+            if (settling.returns()) {
+                freeCredit(settling);
+            }
+        }
+    }
+
+    /**
+     * Call it about once per second.
+     *
+     * @param whenIdle runs if the feed has no consumers and no leases, and the leaders know that
+     */
+    void tick(Shape shape, Runnable whenIdle) {
+        serial.run(() -> {
+            reshape(shape);
+            long now = serial.nanoTime();
+            waitingUpTo(Long.MAX_VALUE).stream()
+                    .filter(consumer -> now - consumer.sinceNanos > PATIENCE.toNanos())
+                    .forEach(consumer -> end(consumer, Feed::noLeader));
+            lines.forEach(Line::refuseLateGets);
+            proceed();
+            if (roster.isEmpty() && lines.stream().allMatch(Line::isIdle)) {
+                whenIdle.run();
+            }
+        });
+    }
+
+    RollCallResponse rollCall(int partition) {
+        return partition < lines.size() ? lines.get(partition).rollCall() : RollCallResponse.getDefaultInstance();
+    }
+
+    /** Ends the consumers, and forgets the leases. */
+    void end(Function<String, Refusal> cause) {
+        serial.submit(() -> {
+            ended = cause;
+            roster.all().forEach(consumer -> end(consumer, cause));
+            proceed();
+        });
+    }
+
+    private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<T> result = turn.thenCompose(ok -> work.get());
+        serial.submit(() -> {
+            turn.complete(null);
+            proceed();
+        });
+        return result;
+    }
+
+    private CompletableFuture<Void> allLines(Function<Line, CompletableFuture<Void>> each) {
+        return CompletableFuture.allOf(lines.stream().map(each).toArray(CompletableFuture[]::new));
+    }
+
+    private static CompletableFuture<Void> patiently(CompletableFuture<Void> work) {
+        return work.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,86 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.Candidate;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** One consumer of a feed. It calls its receiver one batch at a time. Only the tasks of the feed use it. */
+final class FeedConsumer {
+    final Candidate candidate;
+    final ConsumerTerms terms;
+    final QueueName queue;
+    final long sinceNanos;
+
+    /** Completes when the leader has admitted the consumer. */
+    final CompletableFuture<QueueConsumer> admitted = new CompletableFuture<>();
+
+    private final MessageReceiver receiver;
+    private final Serial serial;
+    private final Runnable hasRoomAgain;
+
+    /** Messages that wait until the receiver has room. */
+    private List<LeasedMessage> outbox = new ArrayList<>();
+
+    private boolean isReceiving;
+
+    /** @param candidate its id is the version of the first attendance that has the consumer */
+    FeedConsumer(
+            Candidate candidate,
+            ConsumerTerms terms,
+            QueueName queue,
+            MessageReceiver receiver,
+            Serial serial,
+            Runnable hasRoomAgain) {
+        this.candidate = candidate;
+        this.terms = terms;
+        this.queue = queue;
+        this.receiver = receiver;
+        this.serial = serial;
+        this.hasRoomAgain = hasRoomAgain;
+        sinceNanos = serial.nanoTime();
+    }
+
+    boolean hasRoom() {
+        return outbox.isEmpty();
+    }
+
+    void add(LeasedMessage message) {
+        outbox.add(message);
+    }
+
+    void flush() {
+        if (isReceiving || outbox.isEmpty()) {
+            return;
+        }
+        List<LeasedMessage> batch = outbox;
+        outbox = new ArrayList<>();
+        isReceiving = true;
+        Serial.caught(() -> receiver.receive(List.copyOf(batch)).thenAccept(room -> {}))
+                .whenComplete((room, failure) -> serial.submit(() -> {
+                    batch.forEach(LeasedMessage::passedOn);
+                    boolean wasFull = !hasRoom();
+                    isReceiving = false;
+                    flush();
+                    if (wasFull) {
+                        hasRoomAgain.run();
+                    }
+                }));
+    }
+
+    /** Gives back the messages that the receiver has not got. */
+    void stop() {
+        outbox.forEach(LeasedMessage::giveBack);
+        outbox.clear();
+    }
+
+    void ended(Refusal cause) {
+        if (!admitted.completeExceptionally(cause)) {
+            receiver.ended(cause);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.holdfast.node.queue.feed;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.Channel;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.AttendRequest;
+import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.CountQueueRequest;
+import io.holdfast.internal.v1.PurgePartitionRequest;
+import io.holdfast.internal.v1.PurgePartitionResponse;
+import io.holdfast.internal.v1.QueueFeedServiceGrpc;
+import io.holdfast.internal.v1.QueueNodeServiceGrpc;
+import io.holdfast.internal.v1.SettlePartitionRequest;
+import io.holdfast.internal.v1.SettlePartitionResponse;
+import io.holdfast.internal.v1.TakeRequest;
+import io.holdfast.internal.v1.TakeResponse;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.queue.LocalQueues;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.SettleResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Sends calls about queue groups to the leaders of the partitions, on this or another node, on the node's own behalf. Any thread. */
+final class LeaderCalls implements Leaders {
+    /** Longer than a take waits. A leader that is paused answers no sooner. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeContext node;
+    private final Desks desks;
+    private final LocalQueues queues;
+
+    LeaderCalls(NodeContext node, Desks desks, LocalQueues queues) {
+        this.node = node;
+        this.desks = desks;
+        this.queues = queues;
+    }
+
+    @Override
+    public CompletableFuture<AttendResponse> attend(AttendRequest request) {
+        return at(
+                request.getGroupId(),
+                request.getPartition(),
+                context -> desks.attend(request),
+                channel -> QueueFeedServiceGrpc.newFutureStub(channel).attend(request));
+    }
+
+    @Override
+    public CompletableFuture<TakeResponse> take(TakeRequest request) {
+        return at(
+                request.getGroupId(),
+                request.getPartition(),
+                context -> desks.take(request),
+                channel -> QueueFeedServiceGrpc.newFutureStub(channel).take(request));
+    }
+
+    @Override
+    public CompletableFuture<List<SettleResult>> settle(SettlePartitionRequest request) {
+        return at(
+                request.getGroupId(),
+                request.getPartition(),
+                context -> queues.settle(context, request),
+                channel -> GrpcFutures.map(
+                        QueueNodeServiceGrpc.newFutureStub(channel).settlePartition(request),
+                        SettlePartitionResponse::getResultsList));
+    }
+
+    CompletableFuture<QueueCounts> count(CountQueueRequest request) {
+        return at(
+                request.getGroupId(),
+                request.getPartition(),
+                context -> desks.count(request),
+                channel -> QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request));
+    }
+
+    CompletableFuture<Long> purge(PurgePartitionRequest request) {
+        return at(
+                request.getGroupId(),
+                request.getPartition(),
+                context -> queues.purge(request),
+                channel -> GrpcFutures.map(
+                        QueueNodeServiceGrpc.newFutureStub(channel).purgePartition(request),
+                        PurgePartitionResponse::getRecords));
+    }
+
+    private <T> CompletableFuture<T> at(
+            long groupId,
+            int partition,
+            Function<RequestContext, CompletableFuture<T>> here,
+            Function<Channel, ListenableFuture<T>> there) {
+        return GrpcFutures.outsideRequest(() -> Serial.caught(() -> {
+            RequestContext context = node.ownRequest().withDeadline(TIMEOUT);
+            GroupId of = node.state().group(node.state().queueGroup(groupId), partition);
+            return node.forwarder().run(context, of, () -> here.apply(context), there);
+        }));
+    }
+}

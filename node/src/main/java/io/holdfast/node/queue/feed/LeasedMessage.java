@@ -1,0 +1,148 @@
+package io.holdfast.node.queue.feed;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.internal.v1.LeaseSettlement;
+import io.holdfast.internal.v1.TakenRecord;
+import io.holdfast.node.message.Credit;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageRecords;
+import io.holdfast.v1.Outcome;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.TransactionRef;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A message of a queue group that this node holds for a consumer. Any thread. */
+public final class LeasedMessage implements HeldMessage {
+    final Line line;
+    final long offset;
+    final long leaseId;
+    final List<Credit> credits;
+
+    private final int delivered;
+    private final QueueName queue;
+
+    private @Nullable Record record;
+    private @Nullable Message message;
+    private boolean isPassedOn;
+    private boolean isSettled;
+
+    /** Whether a transaction has accepted it. */
+    private volatile boolean isFrozen;
+
+    LeasedMessage(Line line, TakenRecord taken, QueueName queue, List<Credit> credits) {
+        this.line = line;
+        this.queue = queue;
+        this.credits = credits;
+        offset = taken.getOffset();
+        leaseId = taken.getLeaseId();
+        delivered = taken.getDelivered();
+        record = taken.getRecord();
+    }
+
+    /** After {@link #passedOn}, it can be called only if it was not called before, and only once. */
+    @Override
+    public synchronized Message message() {
+        if (record != null) {
+            message = MessageRecords.toMessage(record, queue.name());
+            record = null;
+        }
+        Message read = message;
+        if (read == null) {
+            throw new IllegalStateException("the message at offset " + offset + " was passed on, and is not kept");
+        }
+        if (isPassedOn) {
+            message = null;
+        }
+        return read;
+    }
+
+    /** Drops the content as soon as it was read, because a consumer can hold very many messages for hours. */
+    public synchronized void passedOn() {
+        isPassedOn = true;
+        message = null;
+    }
+
+    @Override
+    public int deliveryCount() {
+        return delivered;
+    }
+
+    @Override
+    public void settle(Verdict verdict) {
+        settle(
+                switch (verdict) {
+                    case ACCEPT -> as(Outcome.OUTCOME_ACCEPT);
+                    case REJECT -> as(Outcome.OUTCOME_REJECT).setReason("its consumer rejected it");
+                    case REQUEUE -> failure("its consumer put it back");
+                    case RELEASE ->
+                        queue.isDeclared()
+                                ? failure("its consumer left without settling it")
+                                : as(Outcome.OUTCOME_RELEASE);
+                });
+    }
+
+    /** Releases a message that no consumer has seen. */
+    public void giveBack() {
+        settle(as(Outcome.OUTCOME_RELEASE).setUnseen(true));
+    }
+
+    private LeaseSettlement.Builder failure(String reason) {
+        return as(Outcome.OUTCOME_RETRY).setDelay(Durations.ZERO).setReason(reason);
+    }
+
+    LeaseSettlement.Builder as(Outcome outcome) {
+        return LeaseSettlement.newBuilder()
+                .setOffset(offset)
+                .setLeaseId(leaseId)
+                .setOutcome(outcome);
+    }
+
+    private void settle(LeaseSettlement.Builder how) {
+        synchronized (this) {
+            if (isSettled) {
+                return;
+            }
+            isSettled = true;
+        }
+        feed().settle(new Settling(this, how.build()));
+    }
+
+    boolean isFrozen() {
+        return isFrozen;
+    }
+
+    /** The source of the message. */
+    public Feed feed() {
+        return line.feed();
+    }
+
+    /**
+     * Accepts messages in a transaction of this node. When it has ended, the caller settles each: with ACCEPT if it has committed.
+     *
+     * @return fails if one of the leases has ended; the transaction must then be aborted
+     */
+    public static CompletableFuture<Void> acceptIn(TransactionRef transaction, List<LeasedMessage> messages) {
+        Map<Line, List<LeasedMessage>> byLine = messages.stream().collect(Collectors.groupingBy(one -> one.line));
+        return CompletableFuture.allOf(byLine.entrySet().stream()
+                .map(some -> some.getKey()
+                        .settlements()
+                        .acceptIn(transaction, some.getValue())
+                        .thenRun(() -> some.getValue().forEach(one -> one.isFrozen = true)))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** A settlement on its way to the leader. */
+    record Settling(LeasedMessage message, LeaseSettlement settlement) {
+        /** Whether the message becomes ready again. */
+        boolean returns() {
+            return settlement.getOutcome() == Outcome.OUTCOME_RETRY
+                    || settlement.getOutcome() == Outcome.OUTCOME_RELEASE;
+        }
+    }
+}

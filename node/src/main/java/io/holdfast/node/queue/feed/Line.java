@@ -1,0 +1,324 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.AttendRequest;
+import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.Attendance;
+import io.holdfast.internal.v1.HeldLeases;
+import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.TakeMode;
+import io.holdfast.internal.v1.TakeRequest;
+import io.holdfast.internal.v1.TakeResponse;
+import io.holdfast.internal.v1.TakenRecord;
+import io.holdfast.node.message.Credit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of a feed to the leader of one partition. It keeps the leader informed of the consumers, and has one take in flight for them.
+ * After a failure it cannot know what the leader has leased to it, so it sends the list of its leases before it takes again. Only the tasks
+ * of the feed use it.
+ */
+final class Line {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A line that takes nothing calls this often, so that it notices a new leader. */
+    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final Feed feed;
+    private final int partition;
+    private final Serial serial;
+    private final LineSettlements settlements;
+    private final List<Get> gets = new ArrayList<>();
+    private final List<Goodbye> goodbyes = new ArrayList<>();
+
+    /** The last one that a leader has recorded. The roll call reads it from any thread, like {@link #activeId}. */
+    private volatile @Nullable Attendance recorded;
+
+    private volatile long activeId;
+
+    private long epoch;
+    private boolean needsHeld = true;
+    private boolean isAttending;
+    private boolean isPaused;
+    private int getsInFlight;
+    private long calledNanos;
+
+    /** The take in flight for the consumers. */
+    private @Nullable TakeRequest taking;
+
+    /**
+     * Whether records are probably ready. A take then reserves credit and does not wait. Otherwise it waits and reserves nothing, so that
+     * the consumers of other queues can use shared credit meanwhile.
+     */
+    private boolean hasBacklog = true;
+
+    private record Get(QueueName queue, long deadlineNanos, CompletableFuture<Optional<Feed.Got>> result) {}
+
+    private record Goodbye(long version, CompletableFuture<Void> done) {}
+
+    Line(Feed feed, int partition, Serial serial) {
+        this.feed = feed;
+        this.partition = partition;
+        this.serial = serial;
+        settlements = new LineSettlements(feed.groupId, partition, feed.leaders, serial, feed::proceed);
+    }
+
+    Feed feed() {
+        return feed;
+    }
+
+    LineSettlements settlements() {
+        return settlements;
+    }
+
+    /** Any thread. */
+    RollCallResponse rollCall() {
+        Attendance known = recorded;
+        return known == null
+                ? RollCallResponse.getDefaultInstance()
+                : RollCallResponse.newBuilder()
+                        .setAttendance(known)
+                        .setActive(known.hasCandidate() && known.getCandidate().getId() == activeId)
+                        .build();
+    }
+
+    /** Makes the calls that are due. */
+    void proceed() {
+        settlements.send();
+        sayGoodbye();
+        if (isPaused) {
+            return;
+        }
+        boolean mayReconcile = needsHeld && taking == null && getsInFlight == 0;
+        if (!isAttending && (mayReconcile || recordedVersion() < feed.roster.version() || isCallDue())) {
+            attend(mayReconcile);
+        }
+        if (!needsHeld && !settlements.isReturning()) {
+            gets.forEach(this::send);
+            gets.clear();
+            if (taking == null) {
+                take();
+            }
+        }
+    }
+
+    private long recordedVersion() {
+        Attendance known = recorded;
+        return known == null ? 0 : known.getVersion();
+    }
+
+    private boolean isCallDue() {
+        return taking == null
+                && (!feed.roster.isEmpty() || !settlements.isEmpty())
+                && serial.nanoTime() - calledNanos > CALL_NANOS;
+    }
+
+    // ---- attendance
+
+    private void attend(boolean withHeld) {
+        AttendRequest.Builder building = AttendRequest.newBuilder()
+                .setGroupId(feed.groupId)
+                .setPartition(partition)
+                .setAttendance(feed.roster.attendance())
+                .setConsumerLeft(feed.roster.leftVersion() > recordedVersion());
+        if (withHeld) {
+            building.setHeld(HeldLeases.newBuilder().setEpoch(++epoch).addAllLeases(settlements.leases()));
+        }
+        AttendRequest request = building.build();
+        isAttending = true;
+        calledNanos = serial.nanoTime();
+        feed.leaders
+                .attend(request)
+                .whenComplete((response, failure) -> serial.submit(() -> {
+                    isAttending = false;
+                    if (failure != null) {
+                        failed();
+                    } else {
+                        attended(request, response);
+                    }
+                    feed.proceed();
+                }));
+    }
+
+    private void attended(AttendRequest request, AttendResponse response) {
+        long version = request.getAttendance().getVersion();
+        if (response.getConflict()) {
+            feed.refused(version);
+            return;
+        }
+        recorded = request.getAttendance();
+        if (response.getNeedsHeld()) {
+            mustReconcile();
+        } else if (request.hasHeld()) {
+            needsHeld = false;
+        }
+        if (partition == 0) {
+            feed.admitted(version);
+        }
+    }
+
+    private void failed() {
+        mustReconcile();
+        if (!isPaused) {
+            isPaused = true;
+            serial.schedule(
+                    () -> {
+                        isPaused = false;
+                        feed.proceed();
+                    },
+                    RETRY_NANOS);
+        }
+    }
+
+    private void mustReconcile() {
+        if (!needsHeld && taking != null) {
+            feed.roster.nextVersion(); // ends the take that waits at the leader
+        }
+        needsHeld = true;
+    }
+
+    /** Completes when the leader knows this version of the attendance, and has got back all that was taken for earlier consumers. */
+    CompletableFuture<Void> whenRecorded(long version) {
+        Goodbye goodbye = new Goodbye(version, new CompletableFuture<>());
+        goodbyes.add(goodbye);
+        return goodbye.done;
+    }
+
+    private void sayGoodbye() {
+        long version = Math.min(recordedVersion(), taking == null ? Long.MAX_VALUE : taking.getVersion());
+        goodbyes.removeIf(goodbye -> {
+            if (goodbye.version <= version) {
+                settlements.applied().thenRun(() -> goodbye.done.complete(null));
+            }
+            return goodbye.version <= version;
+        });
+    }
+
+    // ---- records
+
+    private TakeRequest.Builder request(TakeMode mode, int records) {
+        calledNanos = serial.nanoTime();
+        return TakeRequest.newBuilder()
+                .setGroupId(feed.groupId)
+                .setPartition(partition)
+                .setMember(feed.member)
+                .setEpoch(epoch)
+                .setVersion(feed.roster.version())
+                .setMode(mode)
+                .setRecordsMax(records)
+                .setBytesMax(feed.bytesPerTake());
+    }
+
+    private void take() {
+        Rotation.Demand demand = feed.demand();
+        if (demand.records() == 0) {
+            return;
+        }
+        Map<Credit, Integer> reserved = hasBacklog ? feed.rotation.reserve(demand) : Map.of();
+        if (reserved.containsValue(0)) { // the consumer of another queue was faster
+            Rotation.unreserve(reserved);
+            feed.wake();
+            return;
+        }
+        TakeRequest request = request(hasBacklog ? TakeMode.TAKE_MODE_NOW : TakeMode.TAKE_MODE_WAIT, demand.records())
+                .setPriority(demand.priority())
+                .setWantsMore(demand.records() == Rotation.RECORDS_MAX)
+                .build();
+        taking = request;
+        feed.took(partition);
+        feed.leaders.take(request).whenComplete((response, failure) -> {
+            if (failure == null) {
+                serial.run(() -> taken(response, reserved));
+            } else {
+                serial.submit(() -> {
+                    taking = null;
+                    failed();
+                    taken(TakeResponse.getDefaultInstance(), reserved);
+                });
+            }
+        });
+    }
+
+    private void taken(TakeResponse response, Map<Credit, Integer> reserved) {
+        taking = null;
+        needsHeld |= response.getNeedsHeld();
+        List<TakenRecord> records = response.getRecordsList();
+        long onlyId = response.getActiveId();
+        activeId = records.isEmpty() ? activeId : onlyId;
+        int given = feed.rotation.deal(
+                records,
+                reserved,
+                consumer -> onlyId == 0 ? feed.takesPart(consumer) : onlyId == consumer.candidate.getId(),
+                (consumer, record) -> consumer.add(hold(record, consumer.queue, consumer.terms.credits())));
+        for (TakenRecord surplus : records.subList(given, records.size())) {
+            hold(surplus, QueueName.NONE, List.of()).giveBack();
+        }
+        hasBacklog = response.getHasMore() || given < records.size();
+        feed.proceed();
+    }
+
+    private LeasedMessage hold(TakenRecord record, QueueName queue, List<Credit> credits) {
+        LeasedMessage message = new LeasedMessage(this, record, queue, credits);
+        settlements.hold(message);
+        return message;
+    }
+
+    CompletableFuture<Optional<Feed.Got>> get(QueueName queue, long deadlineNanos) {
+        Get get = new Get(queue, deadlineNanos, new CompletableFuture<>());
+        gets.add(get);
+        return get.result;
+    }
+
+    private void send(Get get) {
+        getsInFlight++;
+        feed.leaders
+                .take(request(TakeMode.TAKE_MODE_GET, 1).build())
+                .whenComplete((response, failure) -> serial.submit(() -> {
+                    getsInFlight--;
+                    if (failure != null) {
+                        gets.add(get);
+                        failed();
+                    } else if (response.getNeedsHeld()) {
+                        gets.add(get);
+                        mustReconcile();
+                    } else {
+                        get.result.complete(response.getRecordsList().stream()
+                                .findFirst()
+                                .map(record ->
+                                        new Feed.Got(hold(record, get.queue, List.of()), response.getRemaining())));
+                    }
+                    feed.proceed();
+                }));
+    }
+
+    /** Refuses the gets that have waited for a leader for too long. */
+    void refuseLateGets() {
+        long now = serial.nanoTime();
+        gets.removeIf(get ->
+                now - get.deadlineNanos > 0 && get.result.completeExceptionally(Feed.noLeader(get.queue.name())));
+    }
+
+    boolean isIdle() {
+        return settlements.isEmpty()
+                && gets.isEmpty()
+                && getsInFlight == 0
+                && taking == null
+                && !needsHeld
+                && recordedVersion() == feed.roster.version();
+    }
+
+    void close(Function<String, Refusal> cause) {
+        settlements.close();
+        gets.forEach(get -> get.result.completeExceptionally(cause.apply(get.queue.name())));
+        gets.clear();
+        goodbyes.forEach(goodbye -> goodbye.done.complete(null));
+        goodbyes.clear();
+    }
+}

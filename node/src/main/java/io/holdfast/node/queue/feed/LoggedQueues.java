@@ -1,0 +1,249 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.QueueGroups;
+import io.holdfast.internal.v1.CountQueueRequest;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.PurgePartitionRequest;
+import io.holdfast.internal.v1.QueuePurge;
+import io.holdfast.internal.v1.RollCallRequest;
+import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.QueueReader;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.queue.LocalQueues;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.QueueOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Takes messages from queues that are queue groups. Any thread; no method blocks. */
+public final class LoggedQueues implements QueueReader, AutoCloseable {
+    private static final long SWEEP_MS = 100;
+    private static final long TICK_MS = 1_000;
+    private static final long CLOSE_MS = 1_000;
+
+    /** An idle feed stays for so long, so that a loop of gets needs no new one for each. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final NodeContext node;
+    private final ClusterState state;
+    private final Timer timer;
+    private final Desks desks;
+    private final LeaderCalls leaders;
+    private final List<RepeatedTask> rounds;
+    private final Runnable watcher = this::endDeleted;
+    private final AtomicLong feedNumbers = new AtomicLong();
+
+    /** By group id. */
+    private final Map<Long, Wanted> feeds = new ConcurrentHashMap<>();
+
+    private volatile QueueGroups checkedGroups;
+
+    private record Wanted(Feed feed, long lastNanos) {}
+
+    /** @param lastConsumerLeft runs at the leader of a group's first partition; after a failure, it runs again */
+    public LoggedQueues(
+            NodeContext node, LocalQueues queues, Function<GroupRow, CompletableFuture<?>> lastConsumerLeft) {
+        this.node = node;
+        state = node.state();
+        timer = Timer.of(node.timer(), node.executor());
+        GoneFeeds gone = new GoneFeeds(state, timer::nanoTime);
+        desks = new Desks(node, queues, gone, this::rollCall, lastConsumerLeft);
+        leaders = new LeaderCalls(node, desks, queues);
+        node.api().addInternal(desks.service());
+        checkedGroups = state.image().groups();
+        state.watch(watcher);
+        rounds = List.of(
+                new RepeatedTask(gone::sweep, gone::hasWork, SWEEP_MS, node.executor(), node.timer()),
+                new RepeatedTask(this::tick, TICK_MS, node.executor(), node.timer()));
+    }
+
+    @Override
+    public CompletableFuture<QueueConsumer> consume(
+            RequestContext context, DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver) {
+        return Serial.caught(() -> feed(queue).consume(name(queue), terms, receiver));
+    }
+
+    @Override
+    public CompletableFuture<Optional<HeldMessage>> get(RequestContext context, DeclaredQueue queue) {
+        return getAndCount(queue).thenApply(got -> got.map(Feed.Got::message));
+    }
+
+    /** Like {@link #get}. The count is that of the message's partition. */
+    public CompletableFuture<Optional<Feed.Got>> getAndCount(DeclaredQueue queue) {
+        return Serial.caught(() -> feed(queue).get(name(queue)));
+    }
+
+    @Override
+    public CompletableFuture<QueueCounts> counts(RequestContext context, DeclaredQueue queue, boolean isUse) {
+        return inEachPartition(
+                        queue,
+                        (groupId, partition) -> leaders.count(CountQueueRequest.newBuilder()
+                                .setGroupId(groupId)
+                                .setPartition(partition)
+                                .setIsUse(isUse)
+                                .build()))
+                .thenApply(parts -> parts.get(0).toBuilder()
+                        .setReady(
+                                parts.stream().mapToLong(QueueCounts::getReady).sum())
+                        .setHeld(parts.stream().mapToLong(QueueCounts::getHeld).sum())
+                        .build());
+    }
+
+    @Override
+    public CompletableFuture<Long> purge(RequestContext context, DeclaredQueue queue) {
+        QueuePurge purge = QueuePurge.newBuilder()
+                .setPurgeId(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
+                .setBeforeOffset(Long.MAX_VALUE)
+                .setSparesLeased(true)
+                .build();
+        return inEachPartition(
+                        queue,
+                        (groupId, partition) -> leaders.purge(PurgePartitionRequest.newBuilder()
+                                .setGroupId(groupId)
+                                .setPartition(partition)
+                                .setPurge(purge)
+                                .build()))
+                .thenApply(parts -> parts.stream().mapToLong(Long::longValue).sum());
+    }
+
+    private <T> CompletableFuture<List<T>> inEachPartition(
+            DeclaredQueue queue, BiFunction<Long, Integer, CompletableFuture<T>> call) {
+        return Serial.caught(() -> {
+                    GroupRow group = group(queue);
+                    return GrpcFutures.all(IntStream.range(0, state.topic(group).getAssignmentsCount())
+                            .mapToObj(partition -> call.apply(group.getGroupId(), partition))
+                            .toList());
+                })
+                .exceptionally(failure -> {
+                    Refusal refusal = Errors.refusal(failure);
+                    throw switch (refusal.reason()) {
+                        case ERROR_REASON_GROUP_NOT_FOUND, ERROR_REASON_TOPIC_DELETED ->
+                            deleted(queue.getDeclaration().getName());
+                        default -> refusal;
+                    };
+                });
+    }
+
+    private QueueName name(DeclaredQueue queue) {
+        return new QueueName(
+                queue.getDeclaration().getName(), state.image().namespaces().queueOf(group(queue)) != null);
+    }
+
+    private GroupRow group(DeclaredQueue queue) {
+        GroupRow group = state.image().groups().get(queue.getLogged().getGroupId());
+        if (group == null) {
+            state.checkLoaded();
+            throw deleted(queue.getDeclaration().getName());
+        }
+        return group;
+    }
+
+    private static Refusal deleted(String queue) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND, "declare queue '" + queue + "' again: it was deleted");
+    }
+
+    // ---- the feeds
+
+    private Feed feed(DeclaredQueue queue) {
+        GroupRow group = group(queue);
+        return feeds.compute(
+                        group.getGroupId(),
+                        (id, known) -> new Wanted(known == null ? newFeed(group) : known.feed, timer.nanoTime()))
+                .feed;
+    }
+
+    private Feed newFeed(GroupRow group) {
+        FeedName name = new FeedName(state.nodeId(), state.processes().own(), feedNumbers.incrementAndGet());
+        return new Feed(
+                group.getGroupId(),
+                shape(group, state.topic(group)),
+                name.member(),
+                leaders,
+                new Serial(node.executor(), timer));
+    }
+
+    private static Feed.Shape shape(GroupRow group, TopicRow topic) {
+        return new Feed.Shape(
+                topic.getAssignmentsCount(), group.getConfig().getOrder() == QueueOrder.QUEUE_ORDER_EXCLUSIVE);
+    }
+
+    private RollCallResponse rollCall(RollCallRequest request) {
+        Wanted wanted = feeds.get(request.getGroupId());
+        return wanted == null ? RollCallResponse.getDefaultInstance() : wanted.feed.rollCall(request.getPartition());
+    }
+
+    private void tick() {
+        desks.tick();
+        feeds.forEach((id, wanted) -> {
+            MetadataImage image = state.image();
+            GroupRow group = image.groups().get(id);
+            TopicRow topic = group == null ? null : image.topic(group.getTopicId());
+            if (group == null || topic == null) {
+                end(id, LoggedQueues::deleted);
+            } else {
+                wanted.feed.tick(shape(group, topic), () -> {
+                    if (timer.nanoTime() - wanted.lastNanos > LINGER_NANOS) {
+                        feeds.remove(id, wanted);
+                    }
+                });
+            }
+        });
+    }
+
+    private void endDeleted() {
+        QueueGroups groups = state.image().groups();
+        if (groups != checkedGroups) {
+            checkedGroups = groups;
+            feeds.keySet().stream()
+                    .filter(id -> state.image().groups().get(id) == null)
+                    .forEach(id -> end(id, LoggedQueues::deleted));
+        }
+    }
+
+    private void end(long groupId, Function<String, Refusal> cause) {
+        Wanted removed = feeds.remove(groupId);
+        if (removed != null) {
+            removed.feed.end(cause);
+        }
+    }
+
+    /** Gives the last settlements a moment, because the messages of those that are lost come again. */
+    @Override
+    public void close() {
+        state.unwatch(watcher);
+        rounds.forEach(RepeatedTask::close);
+        CompletableFuture.allOf(feeds.values().stream()
+                        .map(wanted -> wanted.feed.synced())
+                        .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, CLOSE_MS, TimeUnit.MILLISECONDS)
+                .join();
+        Refusal stopping =
+                Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "connect to another node: this one is stopping");
+        feeds.keySet().forEach(id -> end(id, queue -> stopping));
+    }
+}

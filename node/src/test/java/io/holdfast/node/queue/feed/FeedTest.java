@@ -1,0 +1,221 @@
+package io.holdfast.node.queue.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.Credit;
+import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.QueueConsumer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The consumers of one node. */
+class FeedTest {
+    private final Steps steps = new Steps();
+    private final FakeLeader leader = new FakeLeader(steps);
+    private final Feed feed = feed(leader, false);
+
+    private Feed feed(FakeLeader of, boolean hasSingleConsumer) {
+        return new Feed(1, new Feed.Shape(1, hasSingleConsumer), "m", of, steps.newSerial());
+    }
+
+    private void append(FakeLeader to, int records) {
+        steps.runAll();
+        to.append(records);
+        steps.runAll();
+    }
+
+    @Test
+    void shouldServeConsumersInTurnAndHigherPrioritiesFirst() {
+        TestConsumer first = new TestConsumer(feed);
+        TestConsumer second = new TestConsumer(feed);
+        TestConsumer preferred = new TestConsumer(feed, new ConsumerTerms("c", false, 5, List.of(new Credit(2))));
+
+        append(leader, 5);
+        append(leader, 1);
+
+        assertThat(preferred.offsets).containsExactly(0L, 1L);
+        assertThat(first.offsets).containsExactly(2L, 4L);
+        assertThat(second.offsets).containsExactly(3L, 5L);
+    }
+
+    @Test
+    void shouldObeyCreditThatShrinksAndGrowsWithoutCountingDeliveriesThatNobodySaw() {
+        Credit credit = new Credit(10);
+        TestConsumer consumer = new TestConsumer(feed, credit);
+        steps.runAll();
+
+        credit.limit(1);
+        append(leader, 5);
+        assertThat(consumer.offsets).containsExactly(0L);
+        assertThat(leader.ready).hasSize(4);
+
+        credit.limit(3);
+        steps.runAll();
+        assertThat(consumer.offsets).containsExactly(0L, 1L, 2L);
+        assertThat(consumer.deliveryCounts).containsOnly(1);
+    }
+
+    @Test
+    void shouldLeaveSharedCreditToOtherQueuesWhileIdleAndShareItWhileBusy() {
+        Credit shared = new Credit(1);
+        FakeLeader otherLeader = new FakeLeader(steps);
+        TestConsumer one = new TestConsumer(feed, shared);
+        TestConsumer other = new TestConsumer(feed(otherLeader, false), shared);
+
+        append(otherLeader, 100);
+        assertThat(other.offsets).containsExactly(0L);
+
+        append(leader, 100);
+        for (int round = 0; round < 20; round++) {
+            assertThat(one.held.size() + other.held.size()).isEqualTo(1);
+            one.settleAll(Verdict.ACCEPT);
+            other.settleAll(Verdict.ACCEPT);
+            steps.runAll();
+        }
+        assertThat(List.of(one.offsets.size(), other.offsets.size())).allMatch(count -> count >= 8);
+    }
+
+    @Test
+    void shouldDeliverARequeuedMessageBeforeLaterOnes() {
+        TestConsumer consumer = new TestConsumer(feed, new Credit(1));
+        append(leader, 3);
+
+        consumer.settleAll(Verdict.REQUEUE);
+        steps.runAll();
+
+        assertThat(consumer.offsets).containsExactly(0L, 0L);
+        assertThat(consumer.deliveryCounts).containsExactly(1, 2);
+    }
+
+    @Test
+    void shouldSendSettlementsTogether() {
+        TestConsumer consumer = new TestConsumer(feed);
+        append(leader, 500);
+
+        consumer.settleAll(Verdict.ACCEPT);
+        CompletableFuture<Integer> synced = feed.synced().thenApply(ok -> leader.accepted.size());
+        steps.runAll();
+
+        assertThat(synced).isCompletedWithValue(500);
+        assertThat(leader.settleCalls).isEqualTo(1);
+    }
+
+    @Test
+    void shouldTakeLittleForAConnectionWithoutRoomAndGiveItBackOnCancel() {
+        TestConsumer stalled = new TestConsumer(feed);
+        stalled.room = new CompletableFuture<>();
+        append(leader, 5 * Rotation.RECORDS_MAX);
+        assertThat(leader.leased).hasSize(2 * Rotation.RECORDS_MAX);
+
+        CompletableFuture<Integer> cancelled = stalled.running.join().cancel().thenApply(ok -> leader.leased.size());
+        steps.runAll();
+
+        assertThat(cancelled).isCompletedWithValue(Rotation.RECORDS_MAX);
+        assertThat(leader.attendance.getConsumers()).isZero();
+    }
+
+    @Test
+    void shouldNotKeepTheContentOfMessagesThatWerePassedOn() {
+        TestConsumer consumer = new TestConsumer(feed);
+
+        append(leader, 1);
+
+        assertThatThrownBy(consumer.held.get(0)::message).hasMessageContaining("not kept");
+    }
+
+    @Test
+    void shouldGiveAllToTheSingleActiveConsumerUntilItLeaves() {
+        Feed single = feed(leader, true);
+        TestConsumer active = new TestConsumer(single, new Credit(1));
+        TestConsumer waiting = new TestConsumer(single);
+        append(leader, 3);
+        assertThat(waiting.offsets).isEmpty();
+
+        active.running.join().cancel();
+        steps.runAll();
+
+        assertThat(active.offsets).containsExactly(0L);
+        assertThat(waiting.offsets).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void shouldRefuseAConsumerBesideAnExclusiveOne() {
+        new TestConsumer(feed, new ConsumerTerms("c", true, 0, List.of()));
+        TestConsumer second = new TestConsumer(feed);
+
+        steps.runAll();
+
+        assertThatThrownBy(second.running::join).hasMessageContaining("exclusive consumer");
+    }
+
+    @Test
+    void shouldReturnTheCreditOfMessagesWhoseQueueIsGone() {
+        Credit credit = new Credit(1);
+        TestConsumer consumer = new TestConsumer(feed, credit);
+        append(leader, 1);
+
+        feed.end(Refusal::invalid);
+        consumer.settleAll(Verdict.REQUEUE);
+        steps.runAll();
+
+        assertThat(consumer.ended).isDone();
+        assertThat(credit.available(() -> {})).isEqualTo(1);
+    }
+
+    @Test
+    void shouldLoseNoMessageAndNoCreditWhenAnswersAreLostAndLeadersChange() {
+        long seed = Long.getLong("holdfast.seed", new Random().nextLong());
+        System.out.println("replay with -Dholdfast.seed=" + seed);
+        Random seeds = new Random(seed);
+        for (int run = 0; run < 100; run++) {
+            simulate(new Random(seeds.nextLong()));
+        }
+    }
+
+    private void simulate(Random random) {
+        FakeLeader faulty = new FakeLeader(steps);
+        faulty.losesAnswer = () -> random.nextInt(8) == 0;
+        Feed tested = feed(faulty, false);
+        Credit shared = new Credit(5);
+        List<TestConsumer> consumers = new ArrayList<>(List.of(new TestConsumer(tested, shared)));
+        for (int step = 0; step < 1000; step++) {
+            TestConsumer some = consumers.get(random.nextInt(consumers.size()));
+            switch (random.nextInt(80)) {
+                case 0 -> consumers.add(new TestConsumer(tested, new Credit(1 + random.nextInt(3)), shared));
+                case 1 -> some.running.thenAccept(QueueConsumer::cancel);
+                case 2 -> shared.limit(random.nextInt(8));
+                case 3 -> faulty.changeTerm();
+                case 4 -> some.settleAll(Verdict.REQUEUE);
+                case 5 ->
+                    tested.get(new QueueName("q", true))
+                            .thenAccept(
+                                    got -> got.ifPresent(one -> one.message().settle(Verdict.ACCEPT)));
+                case 6, 7, 8 -> faulty.append(1 + random.nextInt(4));
+                case 9, 10, 11, 12, 13 -> some.settleAll(Verdict.ACCEPT);
+                case 14, 15, 16, 17 -> steps.pass(Duration.ofMillis(50));
+                default -> steps.runOne(random);
+            }
+        }
+
+        faulty.losesAnswer = () -> false;
+        shared.limit(1000);
+        consumers.add(new TestConsumer(tested));
+        for (int round = 0; round < 10; round++) {
+            consumers.forEach(consumer -> consumer.settleAll(Verdict.ACCEPT));
+            steps.pass(Duration.ofMillis(100));
+            steps.runAll();
+        }
+        assertThat(faulty.accepted)
+                .containsExactlyInAnyOrderElementsOf(
+                        LongStream.range(0, faulty.end()).boxed().toList());
+        assertThat(shared.available(() -> {})).isEqualTo(1000);
+    }
+}

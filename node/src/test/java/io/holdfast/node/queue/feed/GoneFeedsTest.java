@@ -1,0 +1,52 @@
+package io.holdfast.node.queue.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.node.metadata.ClusterState;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class GoneFeedsTest {
+    private static final String FEED = new FeedName(2, 1000, 1).member();
+
+    private final Steps steps = new Steps();
+    private final ClusterState state = new ClusterState("c", 1);
+    private final GoneFeeds gone = new GoneFeeds(state, steps::nanoTime);
+
+    @Test
+    void shouldGiveUpAFeedAtOnceWhenItsProcessHasEnded() {
+        state.processes().answered(2, 1000);
+        assertThat(gone.isGone(FEED)).isFalse();
+
+        state.processes().ended(2, 1000);
+
+        assertThat(gone.isGone(FEED)).isTrue();
+        assertThat(gone.isGone(new FeedName(2, 2000, 1).member()))
+                .as("of the next process, which has not answered yet")
+                .isFalse();
+    }
+
+    @Test
+    void shouldGiveUpTheFeedsOfEarlierProcesses() {
+        long own = state.processes().own();
+
+        state.processes().answered(2, 2000);
+
+        assertThat(gone.isGone(FEED)).isTrue();
+        assertThat(gone.isGone(new FeedName(1, own - 1, 1).member())).isTrue();
+        assertThat(gone.isGone(new FeedName(1, own, 1).member())).isFalse();
+    }
+
+    @Test
+    void shouldWaitForANodeThatOnlyDoesNotAnswer() {
+        state.setDown(2, true);
+        assertThat(gone.isGone(FEED)).isFalse();
+
+        steps.pass(GoneFeeds.SILENCE_MAX.minusSeconds(1));
+        assertThat(gone.isGone(FEED)).isFalse();
+
+        steps.pass(Duration.ofSeconds(1));
+        assertThat(gone.isGone(FEED)).isTrue();
+        assertThat(gone.isGone("a worker")).isFalse();
+    }
+}
