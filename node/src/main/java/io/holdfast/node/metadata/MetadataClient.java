@@ -113,6 +113,11 @@ public final class MetadataClient {
         return replica.voters().size();
     }
 
+    /** Whether this node leads the metadata group, as far as it knows. */
+    public boolean isLeader() {
+        return replica.group().isLeader();
+    }
+
     /** Completes when this node has applied this metadata index, so that the caller finds its own change here. */
     public CompletableFuture<Void> applied(long index, Duration timeout) {
         CompletableFuture<Void> result = new CompletableFuture<>();

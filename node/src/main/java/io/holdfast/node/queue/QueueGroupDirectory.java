@@ -12,6 +12,8 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateGroupCommand;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
@@ -32,12 +34,14 @@ final class QueueGroupDirectory {
 
     private final ClusterState state;
     private final MetadataClient metadata;
+    private final AccessControl access;
     private final BiFunction<RequestContext, TopicRow, CompletableFuture<List<Long>>> ends;
 
     /** @param ends finds the end offset of each partition of a topic */
     QueueGroupDirectory(NodeContext node, BiFunction<RequestContext, TopicRow, CompletableFuture<List<Long>>> ends) {
         this.state = node.state();
         this.metadata = node.metadata();
+        this.access = node.access();
         this.ends = ends;
     }
 
@@ -105,6 +109,7 @@ final class QueueGroupDirectory {
             throw Refusal.invalid("delete unused groups: topic '" + topic + "' has reached its limit of "
                     + GROUPS_PER_TOPIC_MAX + " groups");
         }
+        checkReach(context, "CreateQueueGroup", topic, QueueConfig.getDefaultInstance(), config);
         CreateGroupCommand.Builder create =
                 CreateGroupCommand.newBuilder().setTopic(topic).setName(name).setConfig(GroupConfigs.complete(config));
         return withEnds(context, create)
@@ -113,6 +118,18 @@ final class QueueGroupDirectory {
                         topic,
                         name,
                         MetadataCommand.newBuilder().setCreateGroup(create).build()));
+    }
+
+    /** Only a change of what reaches beyond the group needs the permissions for it. */
+    private void checkReach(RequestContext context, String call, String topic, QueueConfig before, QueueConfig after) {
+        QueueConfig.Builder changed = after.toBuilder();
+        if (before.hasDeadLetterExchange() && before.getDeadLetterExchange().equals(after.getDeadLetterExchange())) {
+            changed.clearDeadLetterExchange();
+        }
+        if (before.getOverflow() == after.getOverflow()) {
+            changed.clearOverflow();
+        }
+        access.check(context, call, ExchangeAccess.toConfigure(topic, changed.build()));
     }
 
     /** Adds where the partitions end, if the group starts at a place that depends on it. */
@@ -161,6 +178,7 @@ final class QueueGroupDirectory {
             RequestContext context, UpdateQueueGroupRequest request, GroupRow before) {
         QueueConfig.Builder config = before.getConfig().toBuilder();
         UpdateMask.apply(request.getUpdateMask(), request.getConfig(), config);
+        checkReach(context, "UpdateQueueGroup", request.getTopic(), before.getConfig(), config.build());
         return submit(
                         context,
                         request.getTopic(),

@@ -1,0 +1,138 @@
+package io.holdfast.node.request;
+
+import static io.holdfast.v1.Action.ACTION_CONSUME;
+import static io.holdfast.v1.Action.ACTION_PUBLISH;
+
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.subject.InvalidSubjectException;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.Action;
+import io.holdfast.v1.Binding;
+import io.holdfast.v1.DeadLetterExchange;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueOverflow;
+import io.holdfast.v1.ResourceType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client must be permitted to do with exchanges and declared queues; {@link AccessControl} decides. A queue has the permissions of its
+ * topic, even a temporary one, which has only the name. Messages travel along bindings without further checks. So whoever opens a way for them
+ * must be permitted to read where it begins, and to write where it ends.
+ */
+public final class ExchangeAccess {
+    /** In the namespace "/", the routing keys of this exchange are subjects. */
+    public static final String SUBJECTS = "amq.topic";
+
+    private ExchangeAccess() {}
+
+    public static Need exchange(Action action, String namespace, String name) {
+        return new Need(action, ResourceType.RESOURCE_TYPE_EXCHANGE, DeclaredNames.exchange(namespace, name));
+    }
+
+    public static Need queue(Action action, String namespace, String name) {
+        return Need.topic(action, DeclaredNames.topic(namespace, name));
+    }
+
+    /** Also right for {@code topic::group}. */
+    public static Need queue(Action action, DeclaredQueue queue) {
+        return queue.hasLogged()
+                ? Need.topic(action, queue.getLogged().getTopic())
+                : queue(
+                        action,
+                        queue.getDeclaration().getNamespace(),
+                        queue.getDeclaration().getName());
+    }
+
+    public static boolean isOfSubjects(String namespace, String exchange) {
+        return namespace.equals(DeclaredNames.ROOT) && exchange.equals(SUBJECTS);
+    }
+
+    /** A message that reaches {@code amq.topic} gets to its subject only with the permission for that too. */
+    public static Need toPublish(String namespace, String exchange, String routingKey) {
+        return exchange.isEmpty()
+                ? queue(ACTION_PUBLISH, namespace, routingKey)
+                : exchange(ACTION_PUBLISH, namespace, exchange);
+    }
+
+    /** To take or purge the messages of a queue. */
+    public static List<Need> toConsume(DeclaredQueue queue) {
+        Need topic = queue(ACTION_CONSUME, queue);
+        return queue.hasLogged()
+                ? List.of(topic, Need.group(ACTION_CONSUME, queue.getLogged().getGroup()))
+                : List.of(topic);
+    }
+
+    /** To add or remove a binding. */
+    public static List<Need> toBind(Binding binding) {
+        String namespace = binding.getNamespace();
+        List<Need> needs = new ArrayList<>();
+        needs.add(exchange(ACTION_CONSUME, namespace, binding.getSource()));
+        if (isOfSubjects(namespace, binding.getSource())) {
+            filters(binding.getKey()).forEach(filter -> needs.add(Need.subject(ACTION_CONSUME, filter)));
+        }
+        needs.addAll(
+                binding.hasQueue()
+                        ? List.of(queue(ACTION_PUBLISH, namespace, binding.getQueue()))
+                        : toForward(namespace, binding.getExchange(), null));
+        return needs;
+    }
+
+    /** Filters that together cover the subjects of a binding's key. Unlike {@code >}, a {@code #} also stands for no word. */
+    private static List<String> filters(String key) {
+        List<String> words = List.of(key.split("\\.", -1));
+        int any = words.indexOf("#");
+        if (any < 0) {
+            return valid(List.of(key));
+        }
+        String head = String.join(".", words.subList(0, any));
+        String longer = any == 0 ? ">" : head + ".>";
+        boolean matchesHead = words.subList(any, words.size()).stream().allMatch("#"::equals);
+        return valid(matchesHead ? List.of(longer, head) : List.of(longer));
+    }
+
+    /** A text that is no filter matches no subject. */
+    private static List<String> valid(List<String> texts) {
+        return texts.stream().filter(ExchangeAccess::isFilter).toList();
+    }
+
+    private static boolean isFilter(String text) {
+        try {
+            SubjectFilter.parse(text);
+            return true;
+        } catch (InvalidSubjectException e) {
+            return false;
+        }
+    }
+
+    /** For the settings with which a queue group reaches beyond itself. */
+    public static List<Need> toConfigure(String topic, QueueConfig config) {
+        List<Need> needs = new ArrayList<>();
+        if (config.hasDeadLetterExchange()) {
+            DeadLetterExchange target = config.getDeadLetterExchange();
+            needs.add(Need.topic(ACTION_CONSUME, topic));
+            needs.addAll(toForward(
+                    DeclaredNames.namespace(target.getNamespace()),
+                    target.getExchange(),
+                    target.hasRoutingKey() ? target.getRoutingKey() : null));
+        }
+        if (config.getOverflow() == QueueOverflow.QUEUE_OVERFLOW_REFUSE_NEW) {
+            needs.add(Need.topic(Action.ACTION_ALTER, topic));
+        }
+        return needs;
+    }
+
+    /**
+     * To make an exchange the destination of a binding, an alternate exchange, or a dead-letter exchange.
+     *
+     * @param routingKey null if the messages keep their own
+     */
+    public static List<Need> toForward(String namespace, String exchange, @Nullable String routingKey) {
+        if (exchange.isEmpty() && routingKey == null) {
+            return List.of(Need.topic(ACTION_PUBLISH, DeclaredNames.topics(namespace, "*")));
+        }
+        return List.of(toPublish(namespace, exchange, routingKey == null ? "" : routingKey));
+    }
+}
