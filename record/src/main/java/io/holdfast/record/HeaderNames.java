@@ -11,8 +11,11 @@ public final class HeaderNames {
     /** Identifies the record in a topic with a dedup window: any bytes. */
     public static final String MESSAGE_ID = "holdfast-message-id";
 
-    /** Priority for queue groups that consider it: one digit. Higher ones come first. */
+    /** Priority for queue groups that consider it: one digit, or up to 255 for a group with a highest priority. Higher ones come first. */
     public static final String PRIORITY = "holdfast-priority";
+
+    /** The priority property of a message. It stands in for {@link #PRIORITY} in a group with a highest priority. */
+    public static final String AMQP_PRIORITY = "amqp-priority";
 
     /** The subject of the record, such as {@code orders.eu.created}, in UTF-8. */
     public static final String SUBJECT = "holdfast-subject";

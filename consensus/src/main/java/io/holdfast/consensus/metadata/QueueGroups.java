@@ -1,5 +1,8 @@
 package io.holdfast.consensus.metadata;
 
+import io.holdfast.consensus.queue.BacklogPolicy;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import io.holdfast.internal.v1.GroupRow;
@@ -24,6 +27,7 @@ public final class QueueGroups implements MetadataSection {
     private final NavigableMap<String, GroupRow> byName;
 
     private final Map<Long, GroupRow> byId;
+    private final ListMultimap<Long, GroupRow> withBacklogRules;
     private final long nextId;
 
     private QueueGroups(NavigableMap<String, GroupRow> byName, long nextId) {
@@ -31,6 +35,11 @@ public final class QueueGroups implements MetadataSection {
         this.nextId = nextId;
         byId = ImmutableMap.copyOf(
                 byName.values().stream().collect(Collectors.toMap(GroupRow::getGroupId, group -> group)));
+        withBacklogRules = Multimaps.index(
+                byName.values().stream()
+                        .filter(group -> BacklogPolicy.of(group.getConfig()).isSwept())
+                        .iterator(),
+                GroupRow::getTopicId);
     }
 
     static QueueGroups of(MetadataImageRow snapshot) {
@@ -71,6 +80,15 @@ public final class QueueGroups implements MetadataSection {
     public Collection<GroupRow> of(String topic) {
         return byName.subMap(key(topic, ""), true, topic + (char) ('/' + 1), false)
                 .values();
+    }
+
+    /** The groups of a topic whose records expire on time, whose backlog is limited, or that compare all priorities. A cheap lookup. */
+    public List<GroupRow> withBacklogRules(long topicId) {
+        return withBacklogRules.get(topicId);
+    }
+
+    public boolean hasBacklogRules() {
+        return !withBacklogRules.isEmpty();
     }
 
     /** The id of the next group. If a lower id does not exist, its group was deleted. */

@@ -25,7 +25,7 @@ final class Candidates {
     /** Least number of records examined, because some may be expired or removed. */
     private static final int EXPIRED_RECORDS = 1000;
 
-    /** By offset. */
+    /** By offset if there is a rule; otherwise in the order of delivery. */
     private final List<StatusRange> ranges;
     /** Null to return records by offset. */
     private final PriorityOrder.@Nullable Rule rule;
@@ -63,6 +63,11 @@ final class Candidates {
                         ? unsettled(state, clockMs, endOfLog, matches)
                         : ready(state, ahead, clockMs, endOfLog, matches),
                 rule);
+    }
+
+    /** These records, in this order. */
+    static Candidates of(List<StatusRange> ranges) {
+        return new Candidates(ranges, null);
     }
 
     private static List<StatusRange> ready(QueueState state, int max, long clockMs, long endOfLog, Matches matches) {
@@ -139,6 +144,7 @@ final class Candidates {
                 return nextOffset++;
             }
             nextRange++;
+            nextOffset = -1;
         }
         return -1;
     }

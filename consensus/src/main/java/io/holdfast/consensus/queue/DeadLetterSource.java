@@ -1,5 +1,8 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.DeadLetters;
+import java.util.function.Predicate;
+import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.QueueDeadMoved;
@@ -13,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the dead records of a partition's groups, so that the node can move them to the dead-letter topics. Any thread. */
+/** Reads the dead records of a partition's groups, so that the node can move them to the dead-letter topics or exchanges. Any thread. */
 public final class DeadLetterSource {
     /** Most bytes of records per read; the last record may exceed it. */
     private static final long BYTES_MAX = 2 << 20;
@@ -32,9 +35,9 @@ public final class DeadLetterSource {
     }
 
     /**
-     * A dead record that is to be written to the dead-letter topic.
+     * A dead record that is to be moved.
      *
-     * @param sequence the record's producer sequence in that topic
+     * @param sequence the record's producer sequence in the dead-letter topic
      * @param content null if the record was trimmed before it could be moved
      */
     public record DeadLetter(
@@ -48,7 +51,31 @@ public final class DeadLetterSource {
                 .toList());
     }
 
-    /** The oldest dead records of a group, as many as fit in memory. Their sequences are those for the dead-letter topic with this id. */
+    /** Where the oldest dead record of a group goes. */
+    public enum Target {
+        /** There is no such record. */
+        NONE,
+        TOPIC,
+        EXCHANGE
+    }
+
+    public Target next(long groupId) {
+        return partition.ask(table -> {
+            QueueState state = table.state(groupId);
+            List<DeadRecord> first = state == null ? List.of() : state.dead().oldest(1);
+            return first.isEmpty() ? Target.NONE : DeadLetters.isRouted(first.get(0)) ? Target.EXCHANGE : Target.TOPIC;
+        });
+    }
+
+    /** The oldest dead records of a group that go to its exchange, as many as fit in memory. */
+    public CompletableFuture<List<DeadLetter>> oldestRouted(long groupId, int max) {
+        return CompletableFuture.supplyAsync(() -> read(groupId, dead -> true, true, max), executor);
+    }
+
+    /**
+     * The oldest dead records of a group that go to its dead-letter topic, as many as fit in memory. Their sequences are those for the topic
+     * with this id.
+     */
     public CompletableFuture<List<DeadLetter>> oldest(long groupId, long topicId, int max) {
         boolean targeted = partition.ask(table -> {
             QueueState state = table.state(groupId);
@@ -60,14 +87,14 @@ public final class DeadLetterSource {
                         .setGroupId(groupId)
                         .setDeadTarget(QueueDeadTarget.newBuilder().setTopicId(topicId))
                         .build());
-        return ready.thenApplyAsync(ok -> read(groupId, topicId, max), executor);
+        return ready.thenApplyAsync(ok -> read(groupId, dead -> dead.topicId() == topicId, false, max), executor);
     }
 
-    private List<DeadLetter> read(long groupId, long topicId, int max) {
+    private List<DeadLetter> read(long groupId, Predicate<DeadLetters> isValid, boolean isRouted, int max) {
         long[] base = new long[1];
         List<DeadRecord> oldest = partition.ask(table -> {
             QueueState state = table.state(groupId);
-            if (state == null || state.dead().topicId() != topicId) {
+            if (state == null || !isValid.test(state.dead())) {
                 return List.<DeadRecord>of();
             }
             base[0] = state.dead().base();
@@ -76,7 +103,7 @@ public final class DeadLetterSource {
         List<DeadLetter> letters = new ArrayList<>();
         long bytes = 0;
         for (DeadRecord record : oldest) {
-            if (bytes >= BYTES_MAX) {
+            if (bytes >= BYTES_MAX || DeadLetters.isRouted(record) != isRouted) {
                 break;
             }
             RecordCache.Found found =
@@ -85,6 +112,19 @@ public final class DeadLetterSource {
             letters.add(new DeadLetter(record, record.getNumber() - base[0], found == null ? null : found.record()));
         }
         return letters;
+    }
+
+    /**
+     * Records that the exchange has answered for all dead records with lower numbers.
+     *
+     * @param keptNumbers of those that go to the dead-letter topic instead
+     */
+    public CompletableFuture<QueueResult> routed(long groupId, long belowNumber, List<Long> keptNumbers) {
+        return coordinator.change(table -> QueueOperation.newBuilder()
+                .setGroupId(groupId)
+                .setDeadRouted(
+                        QueueDeadRouted.newBuilder().setBelowNumber(belowNumber).addAllKeptNumbers(keptNumbers))
+                .build());
     }
 
     /** Records that all dead records with lower numbers are in the dead-letter topic. */

@@ -1,5 +1,9 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.StatusRange;
+import java.util.function.Function;
+import io.holdfast.internal.v1.DeathCause;
+import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.state.DeadLetters;
 import io.holdfast.consensus.queue.state.QueueState;
@@ -14,12 +18,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides, at the leader of a partition, which member gets which records next. Any thread; reads from disk. */
 final class Dispatcher {
+    /** Candidates beyond those that are asked for, because some may be expired. */
+    private static final int SPARE_RECORDS = 32;
+
     private final QueuePartition partition;
     private final QueuePolicies policies;
     private final RecordCache.View records;
     private final LeaderClock clock;
     private final Priorities priorities;
     private final SelectiveGroups selective;
+    private final Sweeps sweeps;
+    private final Demand demand;
     private final ActiveMembers activeMembers = new ActiveMembers();
     /** Credits of the priority levels in weighted groups, by group id. */
     private final Map<Long, double[]> credits = new ConcurrentHashMap<>();
@@ -29,7 +38,11 @@ final class Dispatcher {
             QueuePolicies policies,
             RecordCache.View records,
             LeaderClock clock,
-            SelectiveGroups selective) {
+            SelectiveGroups selective,
+            Sweeps sweeps,
+            Demand demand) {
+        this.sweeps = sweeps;
+        this.demand = demand;
         this.selective = selective;
         this.partition = partition;
         this.policies = policies;
@@ -81,6 +94,12 @@ final class Dispatcher {
      */
     @Nullable
     RecordSelector look(long groupId, QueuePolicy policy, int max, long nowMs, long endOfLog) {
+        if (policy.backlog().priorityMax() > 0) {
+            List<StatusRange> best = sweeps.of(groupId, policy).priorities().best(max + SPARE_RECORDS, nowMs, endOfLog);
+            return best.isEmpty() // the index may not have come to the ready records yet
+                    ? look(groupId, policy, null, max, nowMs, endOfLog)
+                    : select(groupId, policy, Matches.UNKNOWN, state -> Candidates.of(best));
+        }
         PriorityOrder.Rule rule = policy.isPrioritized()
                 ? new PriorityOrder.Rule(
                         priorities,
@@ -93,28 +112,49 @@ final class Dispatcher {
     private @Nullable RecordSelector look(
             long groupId, QueuePolicy policy, PriorityOrder.@Nullable Rule rule, int max, long nowMs, long endOfLog) {
         Matches matches = selective.matches(groupId, policy);
+        return select(groupId, policy, matches, state -> {
+            long end = policy.isSelective() ? Math.min(endOfLog, matches.until(state.next())) : endOfLog;
+            return Candidates.look(state, policy.isKeyed(), rule, max, nowMs, end, matches);
+        });
+    }
+
+    private @Nullable RecordSelector select(
+            long groupId, QueuePolicy policy, Matches matches, Function<QueueState, Candidates> candidates) {
+        TimeToLive ttl = demand.timeToLive(groupId, policy.backlog());
         return partition.ask(table -> {
             QueueState state = table.state(groupId);
             return state == null
                     ? null
-                    : RecordSelector.look(state, policy, records, rule, max, nowMs, endOfLog, matches);
+                    : new RecordSelector(state, policy, records, candidates.apply(state), matches, ttl);
         });
     }
 
     List<RecordSelector.Chosen> take(RecordSelector from, QueuePolicy policy, QueueRequest.Acquire acquire) {
-        return hasTurn(policy, acquire.groupId(), acquire.member())
-                ? from.take(
-                        acquire.member(),
-                        acquire.terms().recordsMax(),
-                        acquire.terms().bytesMax())
-                : List.of();
+        if (!hasTurn(policy, acquire.groupId(), acquire.member())) {
+            return List.of();
+        }
+        AcquireTerms terms = acquire.terms();
+        List<RecordSelector.Chosen> chosen = from.take(acquire.member(), terms.recordsMax(), terms.bytesMax());
+        served(acquire.groupId(), acquire.member(), terms, chosen.size());
+        return chosen;
+    }
+
+    /** Records how many records a member gets. */
+    void served(long groupId, String member, AcquireTerms terms, int count) {
+        demand.served(groupId, member, terms.recordsMax(), count);
+    }
+
+    /** The operations that settle the records which a selector has passed over as expired or gone. */
+    List<QueueOperation> drop(long groupId, RecordSelector choice) {
+        List<OffsetRange> ranges = withGaps(RecordSelector.ranges(choice.expired()));
+        return Drops.of(groupId, choice.backlog(), ranges, DeathCause.DEATH_CAUSE_EXPIRED, Drops.AT_ONCE, records);
     }
 
     /**
      * Extends each range over the following offsets for which the log has no records. Such a gap can span billions of offsets, for example
      * after a compacted log was restored.
      */
-    List<OffsetRange> withGaps(List<OffsetRange> passedOver) {
+    private List<OffsetRange> withGaps(List<OffsetRange> passedOver) {
         return passedOver.stream()
                 .map(range -> range.toBuilder()
                         .setTo(Math.max(range.getTo(), records.endOfGap(range.getTo() - 1)))

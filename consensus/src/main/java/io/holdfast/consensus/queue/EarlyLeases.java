@@ -172,6 +172,7 @@ final class EarlyLeases {
         } catch (Refusal e) { // the records cannot be read from disk
             claim.failure.accept(e);
         }
+        dispatcher.served(claim.groupId, claim.member, claim.terms, leased.size());
         if (!tooMany.isEmpty()) {
             giveBack.accept(claim.groupId, tooMany);
         }

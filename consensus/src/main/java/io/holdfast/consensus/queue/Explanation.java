@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.queue.state.DeadLetters;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
@@ -136,10 +137,7 @@ final class Explanation {
                                         : ", the last time because: " + failure.reason())
                                 + ", and the group delivers no later record of its key before this one is decided.")
                         .addExplanation("It waits for a decision: accept, retry or reject (holdfast queue decide).");
-            case RUN_PHASE_DEAD ->
-                answer.setPhase(RecordPhase.RECORD_PHASE_DEAD)
-                        .addExplanation("The group has given up on it: " + reason(state, offset) + ".")
-                        .addExplanation("It will be moved to the dead-letter topic.");
+            case RUN_PHASE_DEAD -> explainDead(state, offset, answer);
             default ->
                 answer.setPhase(RecordPhase.RECORD_PHASE_SETTLED)
                         .addExplanation("It is settled; earlier records are not.");
@@ -179,13 +177,15 @@ final class Explanation {
         }
     }
 
-    private static String reason(QueueState state, long offset) {
-        for (DeadRecord record : state.dead().oldest(Integer.MAX_VALUE)) {
-            if (record.getOffset() == offset) {
-                return record.getReason().isEmpty() ? "it was rejected" : record.getReason();
-            }
-        }
-        return "it is dead";
+    private static void explainDead(QueueState state, long offset, ExplainRecordResponse.Builder answer) {
+        DeadRecord dead = state.dead().oldest(Integer.MAX_VALUE).stream()
+                .filter(record -> record.getOffset() == offset)
+                .findFirst()
+                .orElse(DeadRecord.newBuilder().setReason("it is dead").build());
+        answer.setPhase(RecordPhase.RECORD_PHASE_DEAD)
+                .addExplanation("The group has given up on it: "
+                        + (dead.getReason().isEmpty() ? "it was rejected" : dead.getReason()) + ".")
+                .addExplanation("It will be moved to the dead-letter " + (DeadLetters.isRouted(dead) ? "exchange." : "topic."));
     }
 
     private static ExplainRecordResponse.Builder whyNotNow(

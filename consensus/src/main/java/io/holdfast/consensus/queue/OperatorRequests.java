@@ -49,6 +49,7 @@ public final class OperatorRequests {
                     before[0] = state == null ? seek.getOffset() : state.floor();
                     return QueueCoordinator.operation(groupId).setSeek(seek).build();
                 }))
+                .whenComplete((ok, failure) -> coordinator.sweeps().restart(groupId))
                 .thenApply(ok -> before[0]);
     }
 
@@ -83,8 +84,8 @@ public final class OperatorRequests {
     /**
      * Makes a dead-lettered record available to the group again.
      *
-     * @param canCopy whether a copy can replace the original. If so, a record with a time to live is reported as gone, because the original
-     *     could expire before a member gets it
+     * @param canCopy whether a copy can replace the original. If so, a record that could expire or overflow is reported as gone, because
+     *     that could happen before a member gets it
      */
     public CompletableFuture<RedriveState> redrive(long groupId, QueueRedrive deadLetter, boolean canCopy) {
         RedriveState can = canRedrive(groupId, deadLetter, canCopy);
@@ -94,6 +95,7 @@ public final class OperatorRequests {
                         .change(table -> QueueCoordinator.operation(groupId)
                                 .setRedrive(deadLetter)
                                 .build())
+                        .whenComplete((ok, failure) -> coordinator.sweeps().restart(groupId))
                         .thenApply(result ->
                                 result.getUnknownGroup() ? RedriveState.REDRIVE_STATE_UNKNOWN : result.getRedrive());
     }
@@ -122,12 +124,22 @@ public final class OperatorRequests {
             return can;
         }
         RecordCache.Found original = records.at(deadLetter.getOffset());
-        return original == null || (canCopy && TimeToLive.isSet(original)) ? RedriveState.REDRIVE_STATE_GONE : can;
+        return original == null || (canCopy && couldBeDropped(groupId, original)) ? RedriveState.REDRIVE_STATE_GONE : can;
+    }
+
+    private boolean couldBeDropped(long groupId, RecordCache.Found original) {
+        QueuePolicy policy = policies.of(groupId);
+        return TimeToLive.isSet(original)
+                || (policy != null
+                        && (policy.backlog().ttlMs() != BacklogPolicy.UNLIMITED
+                                || policy.backlog().dropsOldest()));
     }
 
     /** Applies an operator's decision to parked records. Completes with whether each of them was parked. */
     public CompletableFuture<List<Boolean>> decide(long groupId, List<Long> offsets, ParkedDecision decision) {
+        QueuePolicy policy = policies.of(groupId);
         QueueDecide decide = QueueDecide.newBuilder()
+                .setRoutesDead(policy != null && policy.backlog().routesDead())
                 .addAllRanges(RecordSelector.ranges(offsets))
                 .setDecision(decision)
                 .build();

@@ -50,6 +50,9 @@ public final class QueueCoordinator {
     private final Executor executor;
     private final LeaderClock clock;
     private final SelectiveGroups selective;
+    private final Demand demand;
+    private final Sweeps sweeps;
+    private final Admission admission;
     private final Dispatcher dispatcher;
     private final ReadyWaiters waiters;
     private final SettleRates rates = new SettleRates();
@@ -74,7 +77,10 @@ public final class QueueCoordinator {
         records = new RecordCache.View(resources.cache(), this::readIfThere);
         clock = new LeaderClock(partition, nanoTime);
         selective = new SelectiveGroups(partition, this, resources);
-        dispatcher = new Dispatcher(partition, policies, records, clock, selective);
+        demand = new Demand(partition::nowMs);
+        sweeps = new Sweeps(partition, this, records, resources);
+        admission = new Admission(sweeps, resources);
+        dispatcher = new Dispatcher(partition, policies, records, clock, selective, sweeps, demand);
         waiters = new ReadyWaiters(partition, executor, dispatcher::canAcquire);
         views = new QueueViews(partition, dispatcher, selective, records, clock, waiters, rates);
         operators = new OperatorRequests(partition, this, policies, records);
@@ -116,6 +122,10 @@ public final class QueueCoordinator {
         dispatcher.seen(groupId, member);
         QueuePolicy policy = policies.of(groupId);
         MatchSearch search = selective.of(groupId, policy);
+        if (policy != null && policy.backlog().dropsOldest()) { // such a group has no filter
+            sweeps.whenSwept(groupId).thenRun(() -> requests.offer(acquire));
+            return acquire.result();
+        }
         if (policy == null || search == null) {
             requests.offer(acquire);
             return acquire.result();
@@ -155,6 +165,7 @@ public final class QueueCoordinator {
     public CompletableFuture<List<LeasedRecord>> whenReady(long groupId, String member, AcquireTerms terms) {
         dispatcher.seen(groupId, member);
         CompletableFuture<List<LeasedRecord>> ready = waiters.add(groupId, member, terms);
+        demand.waits(groupId, member, ready);
         if (partition.entries().appendBytes()
                 > 0) { // otherwise small appends would wait for the next command although a member waits for them
             executor.execute(partition.entries()::proposeAppends);
@@ -219,6 +230,18 @@ public final class QueueCoordinator {
 
     public DeadLetterSource deadLetters() {
         return deadLetters;
+    }
+
+    public Demand demand() {
+        return demand;
+    }
+
+    public Sweeps sweeps() {
+        return sweeps;
+    }
+
+    public Admission admission() {
+        return admission;
     }
 
     // ---- leadership
@@ -304,6 +327,7 @@ public final class QueueCoordinator {
         QueueExpire.Builder expire = QueueExpire.newBuilder()
                 .setFailuresMax(alone ? policy.failuresMax() : Integer.MAX_VALUE)
                 .setDiscardDead(policy.discardDead())
+                .setRoutesDead(policy.backlog().routesDead())
                 .setParkDead(policy.parksDead());
         for (StatusRange run : state.runs().overdue(clock.nowMs(), EXPIRIES_MAX)) {
             if (run.status().alone() == alone) {

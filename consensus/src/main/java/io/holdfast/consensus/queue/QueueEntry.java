@@ -8,7 +8,6 @@ import io.holdfast.consensus.queue.QueueRequest.Time;
 import io.holdfast.consensus.queue.RecordSelector.Chosen;
 import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.QueueCommand;
-import io.holdfast.internal.v1.QueueDiscard;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
 import java.util.ArrayList;
@@ -76,13 +75,7 @@ final class QueueEntry {
         choices.forEach((groupId, choice) -> {
             if (choice != null && !choice.expired().isEmpty()) {
                 reach(groupId, choice, Collections.max(choice.expired()));
-                propose(
-                        QueueOperation.newBuilder()
-                                .setGroupId(groupId)
-                                .setDiscard(QueueDiscard.newBuilder()
-                                        .addAllRanges(dispatcher.withGaps(RecordSelector.ranges(choice.expired()))))
-                                .build(),
-                        NOBODY);
+                dispatcher.drop(groupId, choice).forEach(operation -> propose(operation, NOBODY));
             }
         });
     }
@@ -193,6 +186,8 @@ final class QueueEntry {
         if (chosen.isEmpty()) {
             if (choice.isOccupied(acquire.member())) {
                 acquire.result().complete(List.of());
+            } else if (choice.isWorthAnotherLook()) {
+                postponed.put(acquire.groupId(), new ArrayList<>(List.of(acquire)));
             } else {
                 unserved.add(acquire);
             }

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import java.util.concurrent.CompletableFuture;
 import io.holdfast.consensus.Leadership;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.EntryProposer;
@@ -14,6 +15,12 @@ import java.util.function.Function;
 public interface QueuePartition extends Leadership {
     /** Identifies the partition. */
     GroupId group();
+
+    /** The wall clock that sets append times, in milliseconds since 1970. */
+    long nowMs();
+
+    /** Activates the partition if it is hibernated. Completes when a leader is known. */
+    CompletableFuture<Void> whenActive();
 
     /** Writes commands. */
     EntryProposer entries();

@@ -34,6 +34,7 @@ public record QueuePolicy(
         boolean paused,
         String topic,
         List<String> subjects,
+        BacklogPolicy backlog,
         HeldKeys held) {
     /** Also applies to groups that were created before this setting existed. */
     public static final long LEASE_TOTAL_MAX_MS_DEFAULT = 12 * 3_600_000L;
@@ -54,6 +55,7 @@ public record QueuePolicy(
                 config.getPaused(),
                 topic,
                 config.getSubjectsList(),
+                BacklogPolicy.of(config),
                 HeldKeys.NONE);
     }
 
@@ -79,6 +81,7 @@ public record QueuePolicy(
                 paused,
                 topic,
                 subjects,
+                backlog,
                 isKeyed() || keys.isEmpty() ? keys : HeldKeys.ALL);
     }
 

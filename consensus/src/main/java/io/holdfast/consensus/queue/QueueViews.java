@@ -236,7 +236,7 @@ public final class QueueViews {
                 ? policy.holding(HeldKeys.ALL)
                 : policy;
         Long before = policy != null && policy.isKeyed() ? earlierOfItsKey(groupId, policy, offset) : null;
-        return partition.ask(table -> Explanation.of(
+        ExplainRecordResponse explained = partition.ask(table -> Explanation.of(
                 table.state(groupId),
                 ofRecord,
                 offset,
@@ -247,6 +247,9 @@ public final class QueueViews {
                 partition.startOffset(),
                 partition.highWatermark(),
                 waiters.count()));
+        return policy == null || found == null
+                ? explained
+                : BacklogExplanation.add(explained, policy.backlog(), found, partition.nowMs());
     }
 
     /**

@@ -53,6 +53,7 @@ final class RecordSelector {
 
     private final boolean full;
     private final long wallMs = System.currentTimeMillis();
+    private final TimeToLive ttl;
     /** Offsets that were passed over because their time to live has expired or the log no longer has them. */
     private final List<Long> expired = new ArrayList<>();
 
@@ -61,8 +62,15 @@ final class RecordSelector {
     /** The cursor of a selective group after the operations that {@link #advancePast} has returned. */
     private long cursor;
 
-    private RecordSelector(
-            QueueState state, QueuePolicy policy, RecordCache.View records, Candidates candidates, Matches matches) {
+    /** Takes a snapshot of a group's state. Call it under the lock that guards the state; the methods need no lock. */
+    RecordSelector(
+            QueueState state,
+            QueuePolicy policy,
+            RecordCache.View records,
+            Candidates candidates,
+            Matches matches,
+            TimeToLive ttl) {
+        this.ttl = ttl;
         this.matches = matches;
         cursor = state.next();
         this.policy = policy;
@@ -76,26 +84,6 @@ final class RecordSelector {
                 .filter(member -> policy.holdsSuspect(state, member))
                 .collect(Collectors.toCollection(HashSet::new));
         full = state.dead().pendingCount() > DEAD_PENDING_MAX;
-    }
-
-    /**
-     * Takes a snapshot of a group's state. Call it under the lock that guards the state; the other methods need no lock.
-     *
-     * @param rule null to select records by offset
-     * @param max most records that the requests ask for
-     */
-    static RecordSelector look(
-            QueueState state,
-            QueuePolicy policy,
-            RecordCache.View records,
-            PriorityOrder.@Nullable Rule rule,
-            int max,
-            long clockMs,
-            long endOfLog,
-            Matches matches) {
-        long end = policy.isSelective() ? Math.min(endOfLog, matches.until(state.next())) : endOfLog;
-        Candidates candidates = Candidates.look(state, policy.isKeyed(), rule, max, clockMs, end, matches);
-        return new RecordSelector(state, policy, records, candidates, matches);
     }
 
     /**
@@ -134,7 +122,7 @@ final class RecordSelector {
         }
         holdLeasedKeys();
         long bytes = 0;
-        while (chosen.size() < allowed && bytes < bytesMax) {
+        while (chosen.size() < allowed && bytes < bytesMax && !hasExpiredEnough()) {
             long offset = candidates.next();
             if (offset < 0) {
                 break;
@@ -146,7 +134,7 @@ final class RecordSelector {
                 candidates.passOver(offset);
                 break;
             }
-            boolean over = found == null || TimeToLive.isOver(found, wallMs);
+            boolean over = found == null || ttl.isOver(found);
             if (over && status.phase() == RunPhase.RUN_PHASE_READY) {
                 expired.add(offset);
             } else if (found != null
@@ -176,6 +164,20 @@ final class RecordSelector {
             leasedBy.merge(member, (long) chosen.size(), Long::sum);
         }
         return chosen;
+    }
+
+    /** Each expired record may become a dead letter, and one entry makes only so many. */
+    private boolean hasExpiredEnough() {
+        return policy.backlog().expiresEagerly() && expired.size() >= Drops.AT_ONCE;
+    }
+
+    /** Whether a member that got nothing may get the records behind the expired ones, once those are settled. */
+    boolean isWorthAnotherLook() {
+        return policy.backlog().expiresEagerly() && !expired.isEmpty();
+    }
+
+    BacklogPolicy backlog() {
+        return policy.backlog();
     }
 
     /** Whether an operation on this record needs no {@link #advancePast} before it. */

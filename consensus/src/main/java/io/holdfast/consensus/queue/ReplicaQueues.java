@@ -68,7 +68,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
 
     @Override
     public boolean isActive() {
-        return coordinator.isActive();
+        return coordinator.isActive() || coordinator.sweeps().isActive();
     }
 
     /** See {@link QueueCoordinator#acquire}. Activates a hibernated partition only if it may have records to lease. */
@@ -97,6 +97,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
             return CompletableFuture.completedFuture(List.of()); // the next acquire activates the partition
         }
         CompletableFuture<List<LeasedRecord>> ready = new CompletableFuture<>();
+        coordinator.demand().waits(groupId, member, ready);
         // Completes on the executor, because the thread that writes to the log must not run the member's next steps.
         Runnable stop = replica()
                 .whenReadable(replica().stableOffset(), () -> executor.execute(() -> ready.complete(List.of())));
@@ -108,6 +109,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
      * Completes when the replica is open and a leader is known. If that is already so, the call does not count as use and does not postpone
      * hibernation.
      */
+    @Override
     public CompletableFuture<Void> whenActive() {
         return replica().isOpen() && replica().isSettled()
                 ? CompletableFuture.completedFuture(null)
@@ -129,6 +131,11 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     @Override
     public GroupId group() {
         return replica().group().group();
+    }
+
+    @Override
+    public long nowMs() {
+        return replica().nowMs();
     }
 
     @Override

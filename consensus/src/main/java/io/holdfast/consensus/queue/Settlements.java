@@ -172,6 +172,7 @@ final class Settlements {
                 .setFailuresMax(policy.failuresMax())
                 .setDiscardDead(policy.discardDead())
                 .setParkDead(policy.parksDead())
+                .setRoutesDead(policy.backlog().routesDead())
                 .setLeaseTotalMaxMs(policy.leaseTotalMaxMs());
         if (transaction != null) {
             settle.setTransaction(transaction);

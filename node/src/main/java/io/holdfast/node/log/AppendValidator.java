@@ -104,7 +104,10 @@ public final class AppendValidator {
                                 + " limit for them",
                         Duration.ofSeconds(1));
             }
-            result = replica.writes().append(appends(parts, sequence, terms));
+            List<BatchAppend> appends = appends(parts, sequence, terms);
+            result = terms.dueMs() != null
+                    ? replica.writes().append(appends)
+                    : BacklogLimits.append(state.image(), replica, parts, appends);
         } catch (Refusal e) {
             result = CompletableFuture.failedFuture(e);
         }

@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves the dead records of partitions that this node leads to the dead-letter topics of their groups, exactly once. The partition writes
  * them with its own producer id, and the dead record's number as the sequence. After a change of leader, the new leader continues with the
- * oldest record that is not known to be in the topic. If it is there already, the topic detects the duplicate. Any thread.
+ * oldest record that is not known to be in the topic. If it is there already, the topic detects the duplicate. Records for an exchange go
+ * through {@link RoutedLetters}. Any thread.
  */
 final class DeadLetterMover {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
@@ -55,6 +56,7 @@ final class DeadLetterMover {
     private final MetadataClient metadata;
     private final AppendValidator appends;
     private final Forwarder forwarder;
+    private final RoutedLetters routed;
     private final QueueMetrics metrics;
     /** Moves in progress. After a failure, {@link #notBefore} delays the next attempt. */
     private final Set<Move> moving = ConcurrentHashMap.newKeySet();
@@ -68,7 +70,9 @@ final class DeadLetterMover {
             MetadataClient metadata,
             AppendValidator appends,
             Forwarder forwarder,
+            RoutedLetters routed,
             QueueMetrics metrics) {
+        this.routed = routed;
         this.state = state;
         this.metadata = metadata;
         this.appends = appends;
@@ -84,7 +88,7 @@ final class DeadLetterMover {
             GroupRow group = state.image().groups().get(queueGroupId);
             long notBeforeNanos = notBefore.getOrDefault(move, System.nanoTime());
             if (group != null && System.nanoTime() - notBeforeNanos >= 0 && moving.add(move)) {
-                moveAll(replica, group).whenComplete((ok, failure) -> {
+                moveSome(replica, group).whenComplete((hasMoved, failure) -> {
                     if (failure == null) {
                         notBefore.remove(move);
                     } else {
@@ -98,22 +102,34 @@ final class DeadLetterMover {
                                 failure.getMessage());
                     }
                     moving.remove(move);
+                    if (failure == null && hasMoved) {
+                        move(replica);
+                    }
                 });
             }
         }
     }
 
-    private CompletableFuture<Void> moveAll(PartitionReplica replica, GroupRow group) {
+    /** Completes with whether it has moved any records. */
+    private CompletableFuture<Boolean> moveSome(PartitionReplica replica, GroupRow group) {
         DeadLetterSource source = replica.queues().coordinator().deadLetters();
+        return CompletableFuture.completedFuture(group.getGroupId()).thenCompose(id -> switch (source.next(id)) {
+            case NONE -> CompletableFuture.completedFuture(false);
+            case TOPIC -> moveToTopic(replica, source, group);
+            case EXCHANGE -> source.oldestRouted(id, LETTERS_MAX).thenCompose(letters -> routed.send(source, group, letters));
+        });
+    }
+
+    private CompletableFuture<Boolean> moveToTopic(PartitionReplica replica, DeadLetterSource source, GroupRow group) {
         return topic(group)
                 .thenCompose(topic -> source.oldest(group.getGroupId(), topic.getTopicId(), LETTERS_MAX)
                         .thenCompose(letters -> letters.isEmpty()
-                                ? CompletableFuture.completedFuture(null)
+                                ? CompletableFuture.completedFuture(false)
                                 : append(replica, group, topic, letters).thenCompose(next -> {
                                     metrics.deadMoved.inc(
                                             next - letters.get(0).dead().getNumber());
                                     return source.moved(group.getGroupId(), next)
-                                            .thenAccept(ok -> {});
+                                            .thenApply(ok -> true);
                                 })));
     }
 

@@ -170,7 +170,11 @@ final class LocalLeases {
         }
         result.whenComplete((ok, failure) -> {
             timeout.cancel(false);
-            waits.forEach(wait -> wait.cancel(false));
+            if (failure == null) { // the member comes back, so new records are kept for it
+                waits.forEach(wait -> wait.complete(List.of()));
+            } else {
+                waits.forEach(wait -> wait.cancel(false));
+            }
         });
         return result;
     }

@@ -288,10 +288,11 @@ public final class LocalQueues {
         return searched(replica, groupId).thenApply(ok -> question.apply(replica.queues()));
     }
 
-    /** Completes when the replica is up to date, and has looked for the records of a group with a filter. */
+    /** Completes when the replica is up to date, has looked for the records of a group with a filter, and has swept the group. */
     private static CompletableFuture<Void> searched(PartitionReplica replica, long groupId) {
         return replica.barrier()
-                .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId));
+                .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId))
+                .thenCompose(ok -> replica.queues().coordinator().sweeps().whenSwept(groupId));
     }
 
     /** Runs an action at the replica that leads the partition. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
@@ -8,13 +9,14 @@ import io.holdfast.node.queue.letters.LetterTopics;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.transaction.TransactionGate;
 
-/** Adds the services of queue groups. Ends expired leases and moves dead letters. */
+/** Adds the services of queue groups. Ends expired leases, drops expired records and moves dead letters. */
 public final class QueueServices implements AutoCloseable {
     private final LocalQueues local;
     private final QueueOperations members;
     private final QueueTicker ticker;
+    private final SweepTicker sweeps;
 
-    public QueueServices(NodeContext node, LogServices log, TransactionGate transactions, ParentGates gates) {
+    public QueueServices(NodeContext node, LogServices log, TransactionGate transactions, ParentGates gates, DeadLetterRoute exchanges) {
         ClusterState state = node.state();
         QueueMetrics metrics = new QueueMetrics(node.metrics().registry());
         QueueGroupDirectory groups = new QueueGroupDirectory(node, log::ends);
@@ -31,8 +33,9 @@ public final class QueueServices implements AutoCloseable {
         node.api().add(members.service());
         node.api().add(new QueueGroupOperations(node, groups, local, redrive).service());
         node.api().add(new DeadLetterOperations(node.headers(), groups::get, letters, redrive).service());
-        DeadLetterMover mover = new DeadLetterMover(state, node.metadata(), log.appends(), node.forwarder(), metrics);
+        DeadLetterMover mover = new DeadLetterMover(state, node.metadata(), log.appends(), node.forwarder(), new RoutedLetters(exchanges), metrics);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
+        sweeps = new SweepTicker(state, node.executor(), node.timer());
     }
 
     public LocalQueues local() {
@@ -43,5 +46,6 @@ public final class QueueServices implements AutoCloseable {
     public void close() {
         members.stop();
         ticker.close();
+        sweeps.close();
     }
 }

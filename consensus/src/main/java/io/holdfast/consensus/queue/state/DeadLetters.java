@@ -1,5 +1,8 @@
 package io.holdfast.consensus.queue.state;
 
+import java.util.Set;
+import io.holdfast.internal.v1.QueueDeadRouted;
+import io.holdfast.internal.v1.DeathCause;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -18,6 +21,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * sequence that belongs to the group, and stays here until it is in the dead-letter topic. Its number minus a base is its producer sequence
  * in that topic. All replicas compute the same sequence, and the topic refuses duplicates, so each record is moved exactly once. Replicated
  * state, stored with checkpoints. Not thread-safe.
+ *
+ * <p>A record that goes to an exchange raises the base instead of using a sequence. If the exchange has no queue for it, it can come back
+ * with a new number, for the topic. So the target of a number never changes, and no two records get the same sequence.
  */
 public final class DeadLetters {
     private final NavigableMap<Long, DeadRecord> pending = new TreeMap<>();
@@ -26,6 +32,8 @@ public final class DeadLetters {
     private long nextNumber;
     private long topicId;
     private long base;
+    /** How many numbers were used for an exchange. */
+    private long routed;
 
     DeadLetters(long firstNumber) {
         this.firstNumber = firstNumber;
@@ -44,6 +52,7 @@ public final class DeadLetters {
             firstNumber = other.getFirst();
             nextNumber = other.getNext();
             base = nextNumber;
+            routed = other.getRouted();
             addRedriven(other.getRedrivenList());
         }
     }
@@ -52,6 +61,7 @@ public final class DeadLetters {
         return DeadNumbers.newBuilder()
                 .setFirst(firstNumber)
                 .setNext(nextNumber)
+                .setRouted(routed)
                 .addAllRedriven(redrivenRanges())
                 .build();
     }
@@ -81,6 +91,32 @@ public final class DeadLetters {
         List<DeadRecord> records = List.copyOf(moved.values());
         moved.clear();
         return records;
+    }
+
+    /** Whether the record goes to an exchange. */
+    public static boolean isRouted(DeadRecord record) {
+        return record.getRoutedAs() != DeathCause.DEATH_CAUSE_UNSPECIFIED;
+    }
+
+    /** Removes the oldest dead records, for which the exchange has answered. Returns those that need no more work. */
+    List<DeadRecord> routed(QueueDeadRouted answer) {
+        Set<Long> kept = Set.copyOf(answer.getKeptNumbersList());
+        List<DeadRecord> finished = new ArrayList<>();
+        while (!pending.isEmpty()) {
+            DeadRecord record = pending.firstEntry().getValue();
+            if (record.getNumber() >= answer.getBelowNumber() || !isRouted(record)) {
+                break;
+            }
+            pending.pollFirstEntry();
+            base++;
+            routed++;
+            if (kept.contains(record.getNumber())) {
+                add(record.toBuilder().clearRoutedAs());
+            } else {
+                finished.add(record);
+            }
+        }
+        return finished;
     }
 
     /** Sets the topic that dead records are moved to, if it is newer than the current one. */
@@ -125,10 +161,11 @@ public final class DeadLetters {
         return pending.size();
     }
 
-    /** Number of dead records, without those that were redriven. */
+    /** Number of dead records, without those that were redriven or sent to an exchange. */
     public long count() {
         return nextNumber
                 - firstNumber
+                - routed
                 - redriven.asRanges().stream()
                         .mapToLong(range -> range.upperEndpoint() - range.lowerEndpoint())
                         .sum();
@@ -147,6 +184,7 @@ public final class DeadLetters {
                 .setNextDeadNumber(nextNumber)
                 .setDeadTopicId(topicId)
                 .setDeadBase(base)
+                .setRouted(routed)
                 .addAllDead(pending.values())
                 .addAllRedriven(redrivenRanges());
     }
@@ -156,6 +194,7 @@ public final class DeadLetters {
         nextNumber = row.getNextDeadNumber();
         topicId = row.getDeadTopicId();
         base = row.getDeadBase();
+        routed = row.getRouted();
         row.getDeadList().forEach(record -> pending.put(record.getNumber(), record));
         addRedriven(row.getRedrivenList());
     }

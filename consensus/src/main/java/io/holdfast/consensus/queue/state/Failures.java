@@ -1,5 +1,7 @@
 package io.holdfast.consensus.queue.state;
 
+import io.holdfast.internal.v1.QueueDrop;
+import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.RunPhase;
@@ -17,13 +19,19 @@ final class Failures {
      *
      * @param max number of failures at which the group gives the record up
      * @param givenUp phase of the record from then on
+     * @param routedAs the cause that an exchange gets with a dead record; unspecified if the record goes to the dead-letter topic
      */
-    record Limit(int max, RunPhase givenUp) {
-        static Limit of(int max, boolean discards, boolean parks) {
+    record Limit(int max, RunPhase givenUp, DeathCause routedAs) {
+        static Limit of(int max, boolean discards, boolean parks, DeathCause routedAs) {
             return new Limit(
                     max,
-                    parks ? RunPhase.RUN_PHASE_PARKED : discards ? RunPhase.RUN_PHASE_DONE : RunPhase.RUN_PHASE_DEAD);
+                    parks ? RunPhase.RUN_PHASE_PARKED : discards ? RunPhase.RUN_PHASE_DONE : RunPhase.RUN_PHASE_DEAD,
+                    routedAs);
         }
+    }
+
+    static DeathCause routedAs(boolean routes, DeathCause cause) {
+        return routes ? cause : DeathCause.DEATH_CAUSE_UNSPECIFIED;
     }
 
     Failures(Progress progress, DeadLetters dead) {
@@ -46,16 +54,31 @@ final class Failures {
         } else if (limit.givenUp == RunPhase.RUN_PHASE_DONE) {
             progress.set(run, Status.DONE);
         } else {
-            die(run, failed);
+            die(run, failed, limit.routedAs);
         }
     }
 
     /** @param failed status of the run including its last failure */
-    void die(StatusRange run, Status failed) {
+    void die(StatusRange run, Status failed, DeathCause routedAs) {
         Status.Failure failure = failed.failure();
         if (failure == null) {
             throw new IllegalStateException("a record cannot die without a failure");
         }
+        bury(run, failed, failure, routedAs);
+    }
+
+    /** Makes dead letters of records that have expired or overflowed. That does not count as a failure. */
+    void drop(StatusRange run, QueueDrop drop, AppliedEntry entry) {
+        Status.Failure before = run.status().failure();
+        Status.Failure last = new Status.Failure(
+                before == null ? entry.nowMs() : before.firstMs(),
+                entry.nowMs(),
+                entry.index(),
+                drop.getCause() == DeathCause.DEATH_CAUSE_EXPIRED ? "expired" : "maxlen");
+        bury(run, run.status(), last, routedAs(drop.getRoutesDead(), drop.getCause()));
+    }
+
+    private void bury(StatusRange run, Status failed, Status.Failure failure, DeathCause routedAs) {
         for (long offset = run.from(); offset < run.to(); offset++) {
             dead.add(DeadRecord.newBuilder()
                     .setOffset(offset)
@@ -64,6 +87,7 @@ final class Failures {
                     .setFirstFailureMs(failure.firstMs())
                     .setLastFailureMs(failure.lastMs())
                     .setReason(failure.reason())
+                    .setRoutedAs(routedAs)
                     .setMember(failed.member()));
         }
         progress.set(run, Status.DEAD);

@@ -1,5 +1,9 @@
 package io.holdfast.consensus.queue.state;
 
+import java.util.function.Consumer;
+import io.holdfast.internal.v1.QueueDeadRouted;
+import io.holdfast.internal.v1.QueueDrop;
+import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.GrantedRange;
@@ -177,7 +181,14 @@ public final class QueueState {
     }
 
     private static Failures.Limit limit(int failuresMax, QueueSettle settle) {
-        return Failures.Limit.of(failuresMax, settle.getDiscardDead(), settle.getParkDead());
+        DeathCause cause = settle.getOutcome() == Outcome.OUTCOME_REJECT
+                ? DeathCause.DEATH_CAUSE_REJECTED
+                : DeathCause.DEATH_CAUSE_FAILED;
+        return Failures.Limit.of(
+                failuresMax,
+                settle.getDiscardDead(),
+                settle.getParkDead(),
+                Failures.routedAs(settle.getRoutesDead(), cause));
     }
 
     private void extend(StatusRange run, QueueSettle settle, long clockMs, QueueResult.Builder result) {
@@ -195,7 +206,7 @@ public final class QueueState {
     /** Ends the given leases if they are still live and overdue. */
     void expire(QueueExpire expire, long clockMs, AppliedEntry entry) {
         Failures.Limit limit =
-                Failures.Limit.of(expire.getFailuresMax(), expire.getDiscardDead(), expire.getParkDead());
+                Failures.Limit.of(expire.getFailuresMax(), expire.getDiscardDead(), expire.getParkDead(), Failures.routedAs(expire.getRoutesDead(), DeathCause.DEATH_CAUSE_FAILED));
         for (LeasedRange lease : expire.getLeasesList()) {
             for (StatusRange run :
                     progress.within(lease.getRange().getFrom(), lease.getRange().getTo())) {
@@ -217,7 +228,7 @@ public final class QueueState {
                     switch (decide.getDecision()) {
                         case PARKED_DECISION_RETRY ->
                             progress.set(run, run.status().forgiven());
-                        case PARKED_DECISION_REJECT -> failures.die(run, run.status());
+                        case PARKED_DECISION_REJECT -> failures.die(run, run.status(), Failures.routedAs(decide.getRoutesDead(), DeathCause.DEATH_CAUSE_REJECTED));
                         default -> progress.set(run, Status.DONE);
                     }
                     result.addDecided(range(run.from(), run.to()));
@@ -229,7 +240,15 @@ public final class QueueState {
 
     /** Records that all dead records with lower numbers are in the dead-letter topic. */
     public void deadMoved(long belowNumber) {
-        for (DeadRecord moved : dead.moved(belowNumber)) {
+        settleMoved(dead.moved(belowNumber));
+    }
+
+    void deadRouted(QueueDeadRouted answer) {
+        settleMoved(dead.routed(answer));
+    }
+
+    private void settleMoved(List<DeadRecord> records) {
+        for (DeadRecord moved : records) {
             StatusRange run = progress.runs().at(moved.getOffset());
             if (run != null && run.status().phase() == RunPhase.RUN_PHASE_DEAD) {
                 progress.runs().set(moved.getOffset(), moved.getOffset() + 1, Status.DONE);
@@ -282,12 +301,21 @@ public final class QueueState {
 
     /** Settles records without delivering them, unless they are leased. */
     void discard(QueueDiscard discard, long endOfLog) {
-        for (OffsetRange range : discard.getRangesList()) {
+        forBacklog(discard.getRangesList(), endOfLog, run -> progress.set(run, Status.DONE));
+    }
+
+    /** Makes dead letters of records, unless they are leased. */
+    void drop(QueueDrop drop, AppliedEntry entry) {
+        forBacklog(drop.getRangesList(), entry.stableOffset(), run -> failures.drop(run, drop, entry));
+    }
+
+    private void forBacklog(List<OffsetRange> ranges, long endOfLog, Consumer<StatusRange> change) {
+        for (OffsetRange range : ranges) {
             long to = reach(range, endOfLog);
             for (StatusRange run : progress.within(range.getFrom(), to)) {
                 RunPhase phase = run.status().phase();
                 if (phase == RunPhase.RUN_PHASE_READY || phase == RunPhase.RUN_PHASE_WAITING) {
-                    progress.set(run, Status.DONE);
+                    change.accept(run);
                 }
             }
         }

@@ -97,6 +97,8 @@ public final class QueueTable implements ReplicatedTable {
             }
             case DECIDE -> state.decide(operation.getDecide(), result);
             case DISCARD -> state.discard(operation.getDiscard(), stable);
+            case DROP -> state.drop(operation.getDrop(), entry);
+            case DEAD_ROUTED -> state.deadRouted(operation.getDeadRouted());
             case PURGE -> result.setPurged(state.purge(operation.getPurge(), stable));
             case CLOSE -> {
                 state.runs().clear();

@@ -1,0 +1,50 @@
+package io.holdfast.node.log;
+
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.proposal.AppendResult;
+import io.holdfast.consensus.proposal.BatchAppend;
+import io.holdfast.consensus.queue.Admission;
+import io.holdfast.consensus.queue.BacklogPolicy;
+import io.holdfast.consensus.queue.ValueBytes;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.record.RecordBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Takes a batch through the {@link Admission} of its partition, if a queue group of the topic refuses records beyond a limit. */
+final class BacklogLimits {
+    private BacklogLimits() {}
+
+    /** @param appends one for each part of the batch */
+    static CompletableFuture<AppendResult> append(
+            MetadataImage image, PartitionReplica replica, List<RecordBatch> parts, List<BatchAppend> appends) {
+        List<Admission.Group> groups = new ArrayList<>();
+        boolean limitsBytes = false;
+        for (GroupRow group :
+                image.groups().withBacklogRules(replica.group().group().topicId())) {
+            BacklogPolicy policy = BacklogPolicy.of(group.getConfig());
+            if (policy.limitsAppends()) {
+                groups.add(new Admission.Group(group.getGroupId(), group.getName()));
+                limitsBytes |= policy.limitsBytes();
+            }
+        }
+        if (groups.isEmpty()) {
+            return replica.writes().append(appends);
+        }
+        Admission.Batch batch = new Admission.Batch(
+                parts.stream().mapToInt(RecordBatch::recordCount).sum(),
+                limitsBytes ? valueBytes(parts) : 0,
+                BatchAppend.bytes(appends));
+        return replica.queues().coordinator().admission().admit(groups, batch, () -> replica.writes()
+                .append(appends));
+    }
+
+    private static long valueBytes(List<RecordBatch> parts) {
+        return parts.stream()
+                .flatMap(part -> RecordConversion.decode(part).stream())
+                .mapToLong(ValueBytes::of)
+                .sum();
+    }
+}
