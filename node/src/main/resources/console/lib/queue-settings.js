@@ -11,9 +11,10 @@ import { html, nothing } from './html.js';
  * @property {string} option of the command line
  * @property {string} label
  * @property {boolean} [isDuration]
+ * @property {boolean} [isOptional] it can be none
  * @property {Object<string, string>} [choices] words for each value
  *
- * @typedef {{topic: string, name: string, version: string, config: Object<string, string | number | boolean>}} Group
+ * @typedef {{topic: string, name: string, version: string, config: Object<string, any>}} Group
  */
 
 /** @param {string[]} names of the values of an enum */
@@ -26,15 +27,52 @@ const SETTINGS = [
   { field: 'retryDelay', option: 'retry-delay', label: 'First retry after', isDuration: true },
   { field: 'retryDelayMax', option: 'retry-delay-max', label: 'Longest delay of a retry', isDuration: true },
   { field: 'failuresMax', option: 'failures-max', label: 'Failures until a record is dead' },
+  { field: 'unlimitedFailures', option: 'unlimited-failures', label: 'That number of failures', choices: { false: 'applies', true: 'is ignored' } },
   { field: 'discardDead', option: 'discard-dead', label: 'Dead records', choices: { false: 'become dead letters', true: 'are discarded' } },
   { field: 'inFlightMax', option: 'in-flight-max', label: 'Most leases in a partition' },
   { field: 'memberInFlightMax', option: 'member-in-flight-max', label: 'Of one worker (0: no limit)' },
   { field: 'order', option: 'order', label: 'Order', choices: choices('UNORDERED', 'KEYED', 'KEYED_SKIP_FAILED', 'KEYED_PARK_FAILED', 'EXCLUSIVE') },
   { field: 'priority', option: 'priority', label: 'Priorities', choices: choices('IGNORED', 'STRICT', 'WEIGHTED') },
+  { field: 'priorityMax', option: 'priority-max', label: 'Highest priority (0: 9)' },
+  { field: 'ttl', option: 'ttl', label: 'Time to live', isDuration: true, isOptional: true },
+  { field: 'expireEagerly', option: 'expire-eagerly', label: 'Without it, records expire', choices: { false: 'when a worker asks', true: 'on time' } },
+  { field: 'backlogMax', option: 'backlog-max', label: 'Most waiting records in a partition', isOptional: true },
+  { field: 'backlogBytesMax', option: 'backlog-bytes-max', label: 'Most bytes of them', isOptional: true },
+  { field: 'overflow', option: 'overflow', label: 'At these limits', choices: choices('DROP_OLDEST', 'REFUSE_NEW') },
+  { field: 'deadLetterDropped', option: 'dead-letter-dropped', label: 'Expired and dropped records', choices: { false: 'are discarded', true: 'become dead letters' } },
 ];
 
 /** The value of a setting as people type it. @param {Setting} setting @param {Group} group */
-const text = ({ field, isDuration }, { config }) => (isDuration ? span(seconds(config[field])) : String(config[field]));
+function text({ field, isDuration, isOptional, choices: known }, { config }) {
+  const value = config[field];
+  if (isOptional && value === undefined) {
+    return 'none';
+  }
+  if (known && !(value in known)) {
+    return Object.keys(known)[0];
+  }
+  return isDuration ? span(seconds(value)) : String(value ?? 0);
+}
+
+/** @param {Setting} setting */
+const isSwitch = (setting) => Boolean(setting.choices?.true);
+
+/** What people typed, as the API takes it. @param {Setting} setting @param {string} typed */
+function valueOf(setting, typed) {
+  if (isSwitch(setting)) {
+    return typed === 'true';
+  }
+  return setting.isOptional && typed === 'none' ? null : typed;
+}
+
+/** @param {Group} group */
+function deadLetterTarget({ config: { deadLetterExchange: target } }) {
+  if (!target) {
+    return 'the dead-letter topic';
+  }
+  const key = target.routingKey === undefined ? '' : `, with the key ${target.routingKey}`;
+  return `${target.exchange ? `the exchange ${target.exchange}` : 'the default exchange'} of ${target.namespace || '/'}${key}`;
+}
 
 /**
  * The settings of a queue group.
@@ -45,7 +83,8 @@ const text = ({ field, isDuration }, { config }) => (isDuration ? span(seconds(c
 export const queueSettings = (group, mayAlter, done) => html`
   <div class="title"><h2>Settings</h2>${mayAlter ? html`<button @click=${() => change(group, done)}>Change</button>` : nothing}</div>
   <dl class="settings"><div><dt>Subjects</dt><dd>${[group.config.subjects ?? []].flat().join(', ') || 'all'}</dd></div>${SETTINGS.map((setting) => html`
-    <div><dt>${setting.label}</dt><dd>${setting.choices?.[text(setting, group)] ?? text(setting, group)}</dd></div>`)}</dl>`;
+    <div><dt>${setting.label}</dt><dd>${setting.choices?.[text(setting, group)] ?? text(setting, group)}</dd></div>`)}
+    <div><dt>Dead letters go to</dt><dd>${deadLetterTarget(group)}</dd></div></dl>`;
 
 /** @param {Group} group @param {() => void} done */
 function change(group, done) {
@@ -58,7 +97,7 @@ function change(group, done) {
       Object.fromEntries(changed(values).map((setting) => option(setting, values[setting.field])))),
     action: 'Change',
     run: async (values) => {
-      const body = Object.fromEntries(changed(values).map(({ field }) => [field, field === 'discardDead' ? values[field] === 'true' : values[field]]));
+      const body = Object.fromEntries(changed(values).map((setting) => [setting.field, valueOf(setting, values[setting.field])]));
       if (Object.keys(body).length > 0) {
         await call('PATCH', path`/v1/topics/${group.topic}/queueGroups/${group.name}`, { query: { expectedVersion: group.version }, body });
       }
@@ -75,7 +114,7 @@ const input = (setting, value) => html`<label>${setting.label} ${setting.choices
 
 /** @param {Setting} setting @param {string} value @returns {[string, string | boolean]} */
 function option(setting, value) {
-  if (setting.field === 'discardDead') {
+  if (isSwitch(setting)) {
     return [`${setting.option}=${value}`, true]; // a switch takes its value only in this form
   }
   return [setting.option, setting.choices ? value.toLowerCase() : value];

@@ -81,6 +81,7 @@ class ConsoleCommandsIT extends HealthyCluster {
                         "KEYED_PARK_FAILED",
                         "*discardDead",
                         "false"),
+                action(QUEUE, "Change", "Change", "ttl", "7d", "backlogMax", "50", "*overflow", "REFUSE_NEW", "*expireEagerly", "true"),
                 action(QUEUE, "Move", PLAN + ", Move", "to", "@2"),
                 action(QUEUE, "Purge", PLAN + ", Purge"),
                 action(QUEUE, "Take one record", "Settle", "*outcome", "ACCEPT"),

@@ -87,12 +87,22 @@ public final class QueueGroupAdmin {
 
     /** Replaces the configuration of a group, which takes effect at once. The group keeps its subjects; other ones are refused. */
     public QueueGroup update(String topic, String name, QueueGroupConfig config) {
-        return update(UpdateQueueGroupRequest.newBuilder()
+        UpdateQueueGroupRequest.Builder request = UpdateQueueGroupRequest.newBuilder()
                 .setTopic(topic)
                 .setName(name)
-                .setConfig(QueueGroupMessages.toProto(config))
-                .setUpdateMask(QueueGroupMessages.allSettings(config))
-                .build());
+                .setConfig(QueueGroupMessages.toProto(config));
+        try {
+            return update(
+                    request.setUpdateMask(QueueGroupMessages.allSettings(config)).build());
+        } catch (HoldfastException e) {
+            // An older node does not know all names, and no group of its cluster has those settings.
+            if (e.reason() != ErrorReason.INVALID_REQUEST
+                    || !String.valueOf(e.getMessage()).contains("update_mask")) {
+                throw e;
+            }
+            return update(request.setUpdateMask(QueueGroupMessages.firstSettings(request.getConfig()))
+                    .build());
+        }
     }
 
     private QueueGroup update(UpdateQueueGroupRequest request) {

@@ -24,6 +24,18 @@ import org.jspecify.annotations.Nullable;
  * @param priority whether records with a high priority come first. Not with keyed orders
  * @param subjects the group delivers only records whose subject matches one of these filters, such as {@code orders.*.created}; at most
  *     100. Empty: all records. They cannot be changed later
+ * @param unlimitedFailures no record is dead because it has failed too often; {@code failuresMax} is ignored
+ * @param ttl time to live of each record, at most 10 years. If the record has its own, the shorter one counts. A leased record does not
+ *     expire. With 0, only a member that already waits gets the record. null: no limit
+ * @param expireEagerly expired records are dropped on time, and not only when a member asks for records. {@code ttl} and {@code
+ *     deadLetterDropped} imply this
+ * @param backlogMax most records of a partition that wait for a member or for their retry. Not with subjects. null: no limit
+ * @param backlogBytesMax the same limit for the bytes of their values
+ * @param overflow what happens at these limits
+ * @param deadLetterDropped records that expire or overflow become dead letters
+ * @param deadLetterExchange where dead letters go. null: to the dead-letter topic
+ * @param priorityMax 1 to 255: strict priorities from 0 to this number, among all records of a partition. A record without a priority has
+ *     0. Not with subjects. 0: priorities go from 0 to 9
  */
 public record QueueGroupConfig(
         @Nullable Position start,
@@ -38,13 +50,22 @@ public record QueueGroupConfig(
         boolean paused,
         QueuePriority priority,
         @Nullable Duration leaseTotalMax,
-        List<String> subjects) {
+        List<String> subjects,
+        boolean unlimitedFailures,
+        @Nullable Duration ttl,
+        boolean expireEagerly,
+        @Nullable Long backlogMax,
+        @Nullable Long backlogBytesMax,
+        QueueOverflow overflow,
+        boolean deadLetterDropped,
+        @Nullable DeadLetterExchange deadLetterExchange,
+        int priorityMax) {
 
     public QueueGroupConfig {
         subjects = List.copyOf(subjects);
     }
 
-    /** For all records of the topic. */
+    /** The settings that are missing here have their defaults. */
     public QueueGroupConfig(
             @Nullable Position start,
             @Nullable Duration lease,
@@ -71,7 +92,16 @@ public record QueueGroupConfig(
                 paused,
                 priority,
                 leaseTotalMax,
-                List.of());
+                List.of(),
+                false,
+                null,
+                false,
+                null,
+                null,
+                QueueOverflow.DROP_OLDEST,
+                false,
+                null,
+                0);
     }
 
     public static Builder builder() {
@@ -94,6 +124,15 @@ public record QueueGroupConfig(
         builder.priority = priority;
         builder.leaseTotalMax = leaseTotalMax;
         builder.subjects = subjects;
+        builder.unlimitedFailures = unlimitedFailures;
+        builder.ttl = ttl;
+        builder.expireEagerly = expireEagerly;
+        builder.backlogMax = backlogMax;
+        builder.backlogBytesMax = backlogBytesMax;
+        builder.overflow = overflow;
+        builder.deadLetterDropped = deadLetterDropped;
+        builder.deadLetterExchange = deadLetterExchange;
+        builder.priorityMax = priorityMax;
         return builder;
     }
 
@@ -112,6 +151,15 @@ public record QueueGroupConfig(
         private QueuePriority priority = QueuePriority.IGNORED;
         private @Nullable Duration leaseTotalMax;
         private List<String> subjects = List.of();
+        private boolean unlimitedFailures;
+        private @Nullable Duration ttl;
+        private boolean expireEagerly;
+        private @Nullable Long backlogMax;
+        private @Nullable Long backlogBytesMax;
+        private QueueOverflow overflow = QueueOverflow.DROP_OLDEST;
+        private boolean deadLetterDropped;
+        private @Nullable DeadLetterExchange deadLetterExchange;
+        private int priorityMax;
 
         private Builder() {}
 
@@ -184,6 +232,51 @@ public record QueueGroupConfig(
             return subjects(List.of(subjects));
         }
 
+        public Builder unlimitedFailures(boolean unlimitedFailures) {
+            this.unlimitedFailures = unlimitedFailures;
+            return this;
+        }
+
+        public Builder ttl(@Nullable Duration ttl) {
+            this.ttl = ttl;
+            return this;
+        }
+
+        public Builder expireEagerly(boolean expireEagerly) {
+            this.expireEagerly = expireEagerly;
+            return this;
+        }
+
+        public Builder backlogMax(@Nullable Long backlogMax) {
+            this.backlogMax = backlogMax;
+            return this;
+        }
+
+        public Builder backlogBytesMax(@Nullable Long backlogBytesMax) {
+            this.backlogBytesMax = backlogBytesMax;
+            return this;
+        }
+
+        public Builder overflow(QueueOverflow overflow) {
+            this.overflow = overflow;
+            return this;
+        }
+
+        public Builder deadLetterDropped(boolean deadLetterDropped) {
+            this.deadLetterDropped = deadLetterDropped;
+            return this;
+        }
+
+        public Builder deadLetterExchange(@Nullable DeadLetterExchange deadLetterExchange) {
+            this.deadLetterExchange = deadLetterExchange;
+            return this;
+        }
+
+        public Builder priorityMax(int priorityMax) {
+            this.priorityMax = priorityMax;
+            return this;
+        }
+
         public QueueGroupConfig build() {
             return new QueueGroupConfig(
                     start,
@@ -198,7 +291,16 @@ public record QueueGroupConfig(
                     paused,
                     priority,
                     leaseTotalMax,
-                    subjects);
+                    subjects,
+                    unlimitedFailures,
+                    ttl,
+                    expireEagerly,
+                    backlogMax,
+                    backlogBytesMax,
+                    overflow,
+                    deadLetterDropped,
+                    deadLetterExchange,
+                    priorityMax);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.declare;
 
+import io.holdfast.client.QueueOverflow;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Positions;
 import io.holdfast.client.Partitioner;
@@ -28,7 +29,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class ConfigText {
     private static final String NONE = "none";
     /** Values that are not written, because a new configuration has them. */
-    private static final List<Object> UNSET = List.of(0, 0L, false, Map.of(), List.of(), Partitioner.RANGES);
+    private static final List<Object> UNSET = List.of(0, 0L, false, Map.of(), List.of(), Partitioner.RANGES, QueueOverflow.DROP_OLDEST);
 
     private ConfigText() {}
 
@@ -120,6 +121,9 @@ public final class ConfigText {
                             ? "write {} for its default settings, or none"
                             : "write one, or remove the line"));
         }
+        if (type == String.class) {
+            return node.asText();
+        }
         String text = node.asText().trim();
         boolean isNone = text.equalsIgnoreCase(NONE);
         try {
@@ -129,8 +133,11 @@ public final class ConfigText {
             if (type == int.class) {
                 return (int) Numbers.whole(text, 0, Integer.MAX_VALUE);
             }
-            if (type == long.class) {
-                return isNone ? 0 : isSize(component) ? Units.bytes(text) : Numbers.whole(text, 0, Long.MAX_VALUE);
+            if (type == long.class && isNone) {
+                return 0L;
+            }
+            if ((type == long.class || type == Long.class) && !isNone) {
+                return isSize(component) ? Units.bytes(text) : Numbers.whole(text, 0, Long.MAX_VALUE);
             }
             if (type.isEnum()) {
                 return Choices.of(text, type);
@@ -172,7 +179,7 @@ public final class ConfigText {
     }
 
     private static boolean isSize(RecordComponent component) {
-        return component.getName().endsWith("Bytes") || component.getName().endsWith("BytesPerSecond");
+        return component.getName().matches(".*Bytes(PerSecond|Max)?");
     }
 
     private static Object object(Class<?> type, String text) {
@@ -197,11 +204,16 @@ public final class ConfigText {
         Map<String, Object> settings = new LinkedHashMap<>();
         for (RecordComponent component : config.getClass().getRecordComponents()) {
             Object value = get(config, component);
-            if (value != null && (component.getType() == Integer.class || !UNSET.contains(value))) {
+            if (value != null && (isOptional(component) || !UNSET.contains(value))) {
                 settings.put(settingName(component), text(component, value));
             }
         }
         return settings;
+    }
+
+    /** Whether null stands for no value, so that 0 is one. */
+    private static boolean isOptional(RecordComponent component) {
+        return component.getType() == Integer.class || component.getType() == Long.class;
     }
 
     private static Object text(RecordComponent component, Object value) {

@@ -1,5 +1,6 @@
 package io.holdfast.cli.queue;
 
+import picocli.CommandLine.Mixin;
 import io.holdfast.cli.Positions;
 import io.holdfast.cli.TimeSpans;
 import io.holdfast.client.Position;
@@ -69,6 +70,10 @@ final class GroupOptions {
     @Nullable
     Integer failuresMax;
 
+    @Option(names = "--unlimited-failures", description = "Retry a record however often it fails. Ignore --failures-max.")
+    @Nullable
+    Boolean unlimitedFailures;
+
     @Option(
             names = "--retry-delay",
             converter = TimeSpans.class,
@@ -132,6 +137,9 @@ final class GroupOptions {
     @Nullable
     Boolean discardDead;
 
+    @Mixin
+    BacklogOptions backlog = new BacklogOptions();
+
     QueueGroupConfig applyTo(QueueGroupConfig before) {
         QueueGroupConfig.Builder config = before.toBuilder();
         if (from != null) {
@@ -170,6 +178,10 @@ final class GroupOptions {
         if (discardDead != null) {
             config.discardDead(discardDead);
         }
+        if (unlimitedFailures != null) {
+            config.unlimitedFailures(unlimitedFailures);
+        }
+        backlog.applyTo(before, config);
         return config.build();
     }
 }

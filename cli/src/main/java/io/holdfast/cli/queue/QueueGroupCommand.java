@@ -93,10 +93,11 @@ public abstract class QueueGroupCommand {
                 }
                 + ", lease "
                 + TimeSpans.text(config.lease()) + " and " + TimeSpans.text(config.leaseTotalMax())
-                + " at most, dead after " + config.failuresMax() + " failures"
+                + " at most, dead " + (config.unlimitedFailures() ? "only if rejected" : "after " + config.failuresMax() + " failures")
                 + (config.discardDead() ? ", then discarded" : "") + ", retry after "
                 + TimeSpans.text(config.retryDelay()) + " to " + TimeSpans.text(config.retryDelayMax())
                 + (config.subjects().isEmpty() ? "" : ", only subjects " + String.join(",", config.subjects()))
+                + BacklogOptions.text(config)
                 + (config.paused() ? ", PAUSED" : ""));
     }
 
@@ -118,7 +119,7 @@ public abstract class QueueGroupCommand {
                         group.name(),
                         order(config),
                         TimeSpans.text(config.lease()),
-                        config.failuresMax(),
+                        config.unlimitedFailures() ? "unlimited" : config.failuresMax(),
                         config.paused() ? "yes" : "");
             }
             table.print();

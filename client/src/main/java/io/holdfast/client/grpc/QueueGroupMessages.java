@@ -1,5 +1,7 @@
 package io.holdfast.client.grpc;
 
+import io.holdfast.client.DeadLetterExchange;
+import io.holdfast.client.QueueOverflow;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import io.holdfast.client.DecisionResult;
@@ -33,10 +35,16 @@ import java.util.function.Predicate;
 public final class QueueGroupMessages {
     private QueueGroupMessages() {}
 
-    /** Names each setting, but subjects only if there are any: older nodes do not know that name. */
+    /** Names each setting, but subjects only if there are any: they cannot be changed. */
     public static FieldMask allSettings(QueueGroupConfig config) {
         return mask(field -> field.getNumber() != QueueConfig.SUBJECTS_FIELD_NUMBER
                 || !config.subjects().isEmpty());
+    }
+
+    /** Like {@link #allSettings}, for an older node, which refuses the names of later settings. Those are named only if they are set. */
+    public static FieldMask firstSettings(QueueConfig config) {
+        return mask(field -> field.getNumber() < QueueConfig.SUBJECTS_FIELD_NUMBER
+                || config.getAllFields().containsKey(field));
     }
 
     /** Names the fields that have another value. */
@@ -79,7 +87,27 @@ public final class QueueGroupMessages {
                 .priority(fromProto(config.getPriority()))
                 .leaseTotalMax(CommonMessages.ifSet(config.hasLeaseTotalMax(), config.getLeaseTotalMax()))
                 .subjects(config.getSubjectsList())
+                .unlimitedFailures(config.getUnlimitedFailures())
+                .ttl(CommonMessages.ifSet(config.hasTtl(), config.getTtl()))
+                .expireEagerly(config.getExpireEagerly())
+                .backlogMax(config.hasBacklogMax() ? config.getBacklogMax() : null)
+                .backlogBytesMax(config.hasBacklogBytesMax() ? config.getBacklogBytesMax() : null)
+                .overflow(
+                        config.getOverflow() == io.holdfast.v1.QueueOverflow.QUEUE_OVERFLOW_REFUSE_NEW
+                                ? QueueOverflow.REFUSE_NEW
+                                : QueueOverflow.DROP_OLDEST)
+                .deadLetterDropped(config.getDeadLetterDropped())
+                .deadLetterExchange(config.hasDeadLetterExchange() ? fromProto(config.getDeadLetterExchange()) : null)
+                .priorityMax(config.getPriorityMax())
                 .build();
+    }
+
+    private static DeadLetterExchange fromProto(io.holdfast.v1.DeadLetterExchange target) {
+        return new DeadLetterExchange(
+                target.getNamespace(),
+                target.getExchange(),
+                target.hasRoutingKey() ? target.getRoutingKey() : null,
+                target.getQueue());
     }
 
     private static QueueOrder fromProto(io.holdfast.v1.QueueOrder order) {
@@ -109,6 +137,7 @@ public final class QueueGroupMessages {
                 .setDiscardDead(config.discardDead())
                 .setPaused(config.paused())
                 .addAllSubjects(config.subjects())
+                .setUnlimitedFailures(config.unlimitedFailures())
                 .setPriority(io.holdfast.v1.QueuePriority.valueOf("QUEUE_PRIORITY_" + config.priority()));
         Position start = config.start();
         if (start != null) {
@@ -130,7 +159,40 @@ public final class QueueGroupMessages {
         if (retryDelayMax != null) {
             proto.setRetryDelayMax(CommonMessages.toProto(retryDelayMax));
         }
+        addBacklog(config, proto);
         return proto.build();
+    }
+
+    private static void addBacklog(QueueGroupConfig config, QueueConfig.Builder proto) {
+        proto.setExpireEagerly(config.expireEagerly())
+                .setDeadLetterDropped(config.deadLetterDropped())
+                .setPriorityMax(config.priorityMax());
+        Duration ttl = config.ttl();
+        if (ttl != null) {
+            proto.setTtl(CommonMessages.toProto(ttl));
+        }
+        Long backlogMax = config.backlogMax();
+        if (backlogMax != null) {
+            proto.setBacklogMax(backlogMax);
+        }
+        Long backlogBytesMax = config.backlogBytesMax();
+        if (backlogBytesMax != null) {
+            proto.setBacklogBytesMax(backlogBytesMax);
+        }
+        if (config.overflow() == QueueOverflow.REFUSE_NEW) {
+            proto.setOverflow(io.holdfast.v1.QueueOverflow.QUEUE_OVERFLOW_REFUSE_NEW);
+        }
+        DeadLetterExchange target = config.deadLetterExchange();
+        if (target != null) {
+            io.holdfast.v1.DeadLetterExchange.Builder exchange = proto.getDeadLetterExchangeBuilder()
+                    .setNamespace(target.namespace())
+                    .setExchange(target.exchange())
+                    .setQueue(target.queue());
+            String routingKey = target.routingKey();
+            if (routingKey != null) {
+                exchange.setRoutingKey(routingKey);
+            }
+        }
     }
 
     public static QueueGroupDescription description(DescribeQueueGroupResponse response) {

@@ -2,6 +2,8 @@ package io.holdfast.consensus.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.function.LongToIntFunction;
+import java.util.function.LongUnaryOperator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
@@ -66,6 +68,13 @@ final class FakePartition implements QueuePartition {
 
     /** What records have besides their keys, by offset. */
     LongFunction<List<RecordHeader>> headers = offset -> List.of();
+
+    /** Append times, by offset. They must not decrease. Null: 0 for all, and {@link #appendedLater} answers questions about times. */
+    @Nullable
+    LongUnaryOperator appendMs;
+
+    /** Size of the values, by offset. */
+    LongToIntFunction valueBytes = offset -> 10;
 
     /** The offsets that a filter finds. */
     LongPredicate matches = offset -> true;
@@ -187,6 +196,16 @@ final class FakePartition implements QueuePartition {
     }
 
     @Override
+    public long nowMs() {
+        return wallMs;
+    }
+
+    @Override
+    public CompletableFuture<Void> whenActive() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
     public EntryProposer entries() {
         return entries;
     }
@@ -246,11 +265,12 @@ final class FakePartition implements QueuePartition {
         }
         String key = keys.get((int) offset);
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-        builder.add(new LogRecord(0, key.isEmpty() ? null : key.getBytes(UTF_8), new byte[10], headers.apply(offset)));
+        builder.add(new LogRecord(0, key.isEmpty() ? null : key.getBytes(UTF_8), new byte[valueBytes.applyAsInt(offset)], headers.apply(offset)));
         ByteBuffer batch = builder.build();
         RecordBatch.stamp(batch, offset, term);
+        long timeMs = appendMs == null ? 0 : appendMs.applyAsLong(offset);
         return new LogSlice(
-                List.of(new BatchEntry(offset, 1, 0, 0, batch.remaining(), 0, 0, term, 0, 0)), batch, offset + 1);
+                List.of(new BatchEntry(offset, 1, 0, 0, batch.remaining(), 0, 0, term, timeMs, 0)), batch, offset + 1);
     }
 
     @Override
@@ -304,6 +324,12 @@ final class FakePartition implements QueuePartition {
 
     @Override
     public long offsetAt(long timeMs) {
+        LongUnaryOperator times = appendMs;
+        if (times != null) {
+            return LongStream.range(0, keys.size())
+                    .filter(offset -> times.applyAsLong(offset) < timeMs)
+                    .count();
+        }
         return Math.min(appendedLater, keys.size());
     }
 

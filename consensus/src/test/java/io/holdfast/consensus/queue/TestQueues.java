@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.v1.QueueConfig;
 import io.holdfast.consensus.ManualTimer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.LeaseSettlement;
@@ -33,6 +34,9 @@ final class TestQueues implements QueuePolicies {
     HeldKeys held = HeldKeys.NONE;
     boolean deleted;
 
+    /** Only its settings for the backlog count, and whether it is paused. */
+    final QueueConfig.Builder backlog = QueueConfig.newBuilder();
+
     /** With any, the group gets the records that {@link FakePartition#matches}. Set them before the first request. */
     List<String> subjects = List.of();
 
@@ -56,9 +60,10 @@ final class TestQueues implements QueuePolicies {
                 order,
                 priority,
                 false,
-                false,
+                backlog.getPaused(),
                 "t",
                 subjects,
+                BacklogPolicy.of(backlog.build()),
                 HeldKeys.NONE);
     }
 

@@ -64,11 +64,10 @@ final class BacklogConfigs {
         if (config.getSubjectsCount() > 0) {
             throw Refusal.invalid("choose either subjects or priority_max: they exclude each other");
         }
-        if (config.getPriority() == QueuePriority.QUEUE_PRIORITY_UNSPECIFIED) {
-            config.setPriority(QueuePriority.QUEUE_PRIORITY_STRICT);
-        } else if (config.getPriority() != QueuePriority.QUEUE_PRIORITY_STRICT) {
-            throw Refusal.invalid("choose strict priorities, or remove priority_max");
+        if (config.getPriority() == QueuePriority.QUEUE_PRIORITY_WEIGHTED) {
+            throw Refusal.invalid("choose either weighted priorities or priority_max: they exclude each other");
         }
+        config.setPriority(QueuePriority.QUEUE_PRIORITY_STRICT);
     }
 
     private static void checkName(String field, ByteString name) {
