@@ -1,5 +1,7 @@
 package io.holdfast.node;
 
+import java.util.concurrent.CompletableFuture;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.compaction.Compactor;
@@ -78,7 +80,8 @@ final class NodeServices {
         steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
         UserOperations.add(node);
         ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
-        steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates));
+        DeadLetterRoute noExchanges = (namespace, queue, exchange, key, message, cause) -> CompletableFuture.completedFuture(false);
+        steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, noExchanges));
         steps.started("retention", new Retention(state, consumers, node.executor(), node.timer()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);

@@ -3,6 +3,8 @@ package io.holdfast.node.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.v1.DeadLetterExchange;
+import io.holdfast.v1.QueueOrder;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.QueueConfig;
@@ -23,6 +25,28 @@ class GroupConfigsTest {
         assertThatThrownBy(() -> GroupConfigs.complete(updated))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("retry_delay_max of at least 3600000 ms");
+    }
+
+    @Test
+    void shouldRefuseSettingsOfTheBacklogThatCannotWork() {
+        assertRefused("ttl between", QueueConfig.newBuilder().setTtl(Durations.fromMillis(-1)));
+        assertRefused("backlog_max", QueueConfig.newBuilder().setBacklogMax(-1));
+        assertRefused("up to 255", QueueConfig.newBuilder().setPriorityMax(256));
+        assertRefused("subjects", QueueConfig.newBuilder().setBacklogBytesMax(0).addSubjects("a"));
+        assertRefused("subjects", QueueConfig.newBuilder().setPriorityMax(1).addSubjects("a"));
+        assertRefused("keys", QueueConfig.newBuilder().setPriorityMax(1).setOrder(QueueOrder.QUEUE_ORDER_KEYED));
+        assertRefused(
+                "discard_dead", QueueConfig.newBuilder().setDiscardDead(true).setDeadLetterDropped(true));
+        assertRefused(
+                "255 bytes",
+                QueueConfig.newBuilder()
+                        .setDeadLetterExchange(DeadLetterExchange.newBuilder().setRoutingKey("k".repeat(256))));
+    }
+
+    private static void assertRefused(String message, QueueConfig.Builder config) {
+        assertThatThrownBy(() -> GroupConfigs.complete(config.build()))
+                .isInstanceOf(Refusal.class)
+                .hasMessageContaining(message);
     }
 
     /** Another system that the consumers need may be away for some minutes. */
