@@ -2,8 +2,9 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.holdfast.client.QueueGroupDescription;
+import java.util.function.BooleanSupplier;
 import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroupConfig;
@@ -70,8 +71,16 @@ class QueueBacklogTest {
         return client.queueGroups().get(topic, "g").config();
     }
 
-    private static long ready(String topic) {
-        return client.queueGroups().describe(topic, "g").partitions().get(0).ready();
+    private static QueueGroupDescription.Partition progress(String topic) {
+        return client.queueGroups().describe(topic, "g").partitions().get(0);
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(deadline - System.nanoTime()).as("time left").isPositive();
+            Thread.sleep(20);
+        }
     }
 
     private static List<String> take(String topic) {
@@ -91,20 +100,12 @@ class QueueBacklogTest {
     }
 
     @Test
-    void shouldMakeDeadLettersOfExpiredRecordsAndRedriveThem() {
+    void shouldMakeDeadLettersOfExpiredRecordsAndRedriveThem() throws InterruptedException {
         create("late", "--ttl 100ms --dead-letter-dropped");
         run(0, "a\n", "produce late");
 
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(() -> client.deadLetters("late", "g").list().size() == 1);
-        await().atMost(PATIENCE)
-                .until(() -> client.queueGroups()
-                                .describe("late", "g")
-                                .partitions()
-                                .get(0)
-                                .deadPending()
-                        == 0);
+        await(() -> client.topics().list().stream().anyMatch(topic -> topic.name().equals("late.g.dlq")));
+        await(() -> progress("late").deadPending() == 0);
         assertThat(client.deadLetters("late", "g").list().get(0).header("reason"))
                 .isEqualTo("expired");
         run(0, "", "queue update late g --ttl 1h");
@@ -119,7 +120,7 @@ class QueueBacklogTest {
 
         run(0, "a\nb\nc\nd\n", "produce short");
 
-        assertThat(ready("short")).isEqualTo(2);
+        assertThat(progress("short").ready()).isEqualTo(2);
         assertThat(take("short")).containsExactly("c", "d");
         assertThat(client.topics().list()).noneMatch(topic -> topic.name().equals("short.g.dlq"));
     }

@@ -14,6 +14,8 @@ import java.util.function.LongSupplier;
  */
 public final class Demand {
     static final long GRACE_MS = 1000;
+    /** A member begins to wait a moment after it has made room. */
+    private static final long LEAD_MS = 100;
     /** A member that asks for so many records at once probably has room for more. */
     private static final int PAGE_RECORDS = 100;
 
@@ -23,6 +25,7 @@ public final class Demand {
 
     private static final class Member {
         int waits;
+        long sinceMs;
         long untilMs;
 
         boolean hasRoom(long nowMs) {
@@ -37,6 +40,14 @@ public final class Demand {
     /** Notes that a member is about to ask for records. */
     public synchronized void expect(long groupId, String member) {
         member(groupId, member).untilMs = wallMs.getAsLong() + GRACE_MS;
+    }
+
+    /** Notes that a member wants no more records. */
+    public synchronized void left(long groupId, String member) {
+        Map<String, Member> members = groups.get(groupId);
+        if (members != null) {
+            members.remove(member);
+        }
     }
 
     /** Notes that a member waits until the future completes. */
@@ -65,7 +76,11 @@ public final class Demand {
             groups.values().forEach(members -> members.values().removeIf(member -> !member.hasRoom(nowMs)));
             groups.values().removeIf(Map::isEmpty);
         }
-        return groups.computeIfAbsent(groupId, id -> new HashMap<>()).computeIfAbsent(name, n -> new Member());
+        Member member = groups.computeIfAbsent(groupId, id -> new HashMap<>()).computeIfAbsent(name, n -> new Member());
+        if (!member.hasRoom(nowMs)) {
+            member.sinceMs = nowMs - LEAD_MS;
+        }
+        return member;
     }
 
     /** Notes how many records a member gets. */
@@ -80,11 +95,12 @@ public final class Demand {
     /** Which records have expired for a group now. */
     synchronized TimeToLive timeToLive(long groupId, BacklogPolicy policy) {
         long nowMs = wallMs.getAsLong();
-        for (Member member : groups.getOrDefault(groupId, Map.of()).values()) {
-            if (member.hasRoom(nowMs)) {
-                return new TimeToLive(policy, nowMs, nowMs - GRACE_MS);
+        long sinceMs = TimeToLive.NEVER;
+        if (policy.isSwept()) {
+            for (Member member : groups.getOrDefault(groupId, Map.of()).values()) {
+                sinceMs = member.hasRoom(nowMs) ? Math.min(sinceMs, member.sinceMs) : sinceMs;
             }
         }
-        return new TimeToLive(policy, nowMs, TimeToLive.NEVER);
+        return new TimeToLive(policy, nowMs, Math.max(sinceMs, nowMs - GRACE_MS));
     }
 }

@@ -90,6 +90,17 @@ class SweepTest {
     }
 
     @Test
+    void shouldNotSpareRecordsForAMemberThatHadNoRoomForThem() {
+        setTtl(0);
+        group.append(1);
+        group.partition.wallMs += 500;
+
+        queues.await("m", 1);
+
+        assertThat(group.take(1)).isEmpty();
+    }
+
+    @Test
     void shouldSpareRecordsForAWaitingMemberOnlyBriefly() {
         group.config.setBacklogMax(2);
         group.take(1);
