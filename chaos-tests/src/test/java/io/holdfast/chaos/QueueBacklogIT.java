@@ -55,8 +55,11 @@ class QueueBacklogIT {
         try (EmbeddedCluster node = EmbeddedCluster.startWith(1, List.of("partitions.hibernate-after=1s"));
                 HoldfastClient client = node.connect()) {
             publishExpiring(client, 1, Duration.ofHours(1));
-            await("hibernation", PATIENCE, () -> node.replicas(client, 1, "t").values().stream()
-                    .anyMatch(replica -> replica.role() == ReplicaRole.HIBERNATED));
+            await(
+                    "hibernation",
+                    PATIENCE,
+                    () -> node.replicas(client, 1, "t").values().stream()
+                            .anyMatch(replica -> replica.role() == ReplicaRole.HIBERNATED));
             client.queueGroups().update("t", "g", config -> config.ttl(Duration.ofSeconds(20)));
 
             node.restart(1);

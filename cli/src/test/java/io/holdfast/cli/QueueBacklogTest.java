@@ -3,11 +3,10 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.client.QueueGroupDescription;
-import java.util.function.BooleanSupplier;
 import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.QueueOverflow;
 import io.holdfast.client.QueuePriority;
 import io.holdfast.node.Node;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,7 +104,8 @@ class QueueBacklogTest {
         create("late", "--ttl 100ms --dead-letter-dropped");
         run(0, "a\n", "produce late");
 
-        await(() -> client.topics().list().stream().anyMatch(topic -> topic.name().equals("late.g.dlq")));
+        await(() ->
+                client.topics().list().stream().anyMatch(topic -> topic.name().equals("late.g.dlq")));
         await(() -> progress("late").deadPending() == 0);
         assertThat(client.deadLetters("late", "g").list().get(0).header("reason"))
                 .isEqualTo("expired");
@@ -164,7 +165,7 @@ class QueueBacklogTest {
                         .deadLetterExchange(new DeadLetterExchange("", "none", "007", ""))
                         .build());
         String exported = run(0, "", "export");
-        run(0, "", "backup create " + backups + " --topic all");
+        run(0, "", "backup create " + backups);
 
         run(0, "", "queue update all g --ttl none --backlog-max none --no-dead-letter-exchange");
         assertThat(config("all"))

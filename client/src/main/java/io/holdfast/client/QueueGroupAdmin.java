@@ -92,8 +92,8 @@ public final class QueueGroupAdmin {
                 .setName(name)
                 .setConfig(QueueGroupMessages.toProto(config));
         try {
-            return update(
-                    request.setUpdateMask(QueueGroupMessages.allSettings(config)).build());
+            return update(request.setUpdateMask(QueueGroupMessages.allSettings(config))
+                    .build());
         } catch (HoldfastException e) {
             // An older node does not know all names, and no group of its cluster has those settings.
             if (e.reason() != ErrorReason.INVALID_REQUEST

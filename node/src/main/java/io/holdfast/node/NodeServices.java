@@ -1,7 +1,5 @@
 package io.holdfast.node;
 
-import java.util.concurrent.CompletableFuture;
-import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.compaction.Compactor;
@@ -20,6 +18,7 @@ import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveLinks;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.SubjectIndexer;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
 import io.holdfast.node.monitor.MonitorServices;
@@ -39,6 +38,7 @@ import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
 final class NodeServices {
@@ -80,7 +80,8 @@ final class NodeServices {
         steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
         UserOperations.add(node);
         ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
-        DeadLetterRoute noExchanges = (namespace, queue, exchange, key, message, cause) -> CompletableFuture.completedFuture(false);
+        DeadLetterRoute noExchanges =
+                (namespace, queue, exchange, key, message, cause) -> CompletableFuture.completedFuture(false);
         steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, noExchanges));
         steps.started("retention", new Retention(state, consumers, node.executor(), node.timer()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));

@@ -1,10 +1,10 @@
 package io.holdfast.cli.declare;
 
-import io.holdfast.client.QueueOverflow;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Positions;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
+import io.holdfast.client.QueueOverflow;
 import io.holdfast.node.config.Choices;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.Numbers;
@@ -29,7 +29,8 @@ import picocli.CommandLine.TypeConversionException;
 public final class ConfigText {
     private static final String NONE = "none";
     /** Values that are not written, because a new configuration has them. */
-    private static final List<Object> UNSET = List.of(0, 0L, false, Map.of(), List.of(), Partitioner.RANGES, QueueOverflow.DROP_OLDEST);
+    private static final List<Object> UNSET =
+            List.of(0, 0L, false, Map.of(), List.of(), Partitioner.RANGES, QueueOverflow.DROP_OLDEST);
 
     private ConfigText() {}
 

@@ -186,17 +186,24 @@ final class BacklogOptions {
             text.append(", backlog of at most ").append(config.backlogMax()).append(" records");
         }
         if (config.backlogBytesMax() != null) {
-            text.append(", backlog of at most ").append(config.backlogBytesMax()).append(" bytes");
+            text.append(", backlog of at most ")
+                    .append(config.backlogBytesMax())
+                    .append(" bytes");
         }
         if (config.backlogMax() != null || config.backlogBytesMax() != null) {
-            text.append(config.overflow() == QueueOverflow.REFUSE_NEW ? ", then refuses new ones" : ", then drops the oldest");
+            text.append(
+                    config.overflow() == QueueOverflow.REFUSE_NEW
+                            ? ", then refuses new ones"
+                            : ", then drops the oldest");
         }
         if (config.deadLetterDropped()) {
             text.append(", dropped records become dead letters");
         }
         DeadLetterExchange target = config.deadLetterExchange();
         if (target != null) {
-            text.append(", dead letters to exchange '").append(target.exchange()).append("'");
+            text.append(", dead letters to exchange '")
+                    .append(target.exchange())
+                    .append("'");
             text.append(target.namespace().isEmpty() ? "" : " of " + target.namespace());
             text.append(target.routingKey() == null ? "" : " with key '" + target.routingKey() + "'");
         }

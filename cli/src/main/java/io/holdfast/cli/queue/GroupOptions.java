@@ -1,6 +1,5 @@
 package io.holdfast.cli.queue;
 
-import picocli.CommandLine.Mixin;
 import io.holdfast.cli.Positions;
 import io.holdfast.cli.TimeSpans;
 import io.holdfast.client.Position;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Settings of a queue group. Settings that are not given stay as they are. */
@@ -70,7 +70,9 @@ final class GroupOptions {
     @Nullable
     Integer failuresMax;
 
-    @Option(names = "--unlimited-failures", description = "Retry a record however often it fails. Ignore --failures-max.")
+    @Option(
+            names = "--unlimited-failures",
+            description = "Retry a record however often it fails. Ignore --failures-max.")
     @Nullable
     Boolean unlimitedFailures;
 

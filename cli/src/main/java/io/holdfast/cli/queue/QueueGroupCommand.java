@@ -93,7 +93,8 @@ public abstract class QueueGroupCommand {
                 }
                 + ", lease "
                 + TimeSpans.text(config.lease()) + " and " + TimeSpans.text(config.leaseTotalMax())
-                + " at most, dead " + (config.unlimitedFailures() ? "only if rejected" : "after " + config.failuresMax() + " failures")
+                + " at most, dead "
+                + (config.unlimitedFailures() ? "only if rejected" : "after " + config.failuresMax() + " failures")
                 + (config.discardDead() ? ", then discarded" : "") + ", retry after "
                 + TimeSpans.text(config.retryDelay()) + " to " + TimeSpans.text(config.retryDelayMax())
                 + (config.subjects().isEmpty() ? "" : ", only subjects " + String.join(",", config.subjects()))

@@ -1,9 +1,8 @@
 package io.holdfast.client.grpc;
 
-import io.holdfast.client.DeadLetterExchange;
-import io.holdfast.client.QueueOverflow;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
+import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.DecisionResult;
 import io.holdfast.client.ParkedDecision;
 import io.holdfast.client.Position;
@@ -11,6 +10,7 @@ import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.QueueOrder;
+import io.holdfast.client.QueueOverflow;
 import io.holdfast.client.QueuePriority;
 import io.holdfast.client.QueuedPage;
 import io.holdfast.client.QueuedRecord;

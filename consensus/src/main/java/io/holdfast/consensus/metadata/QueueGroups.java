@@ -1,10 +1,10 @@
 package io.holdfast.consensus.metadata;
 
-import io.holdfast.consensus.queue.BacklogPolicy;
-import com.google.common.collect.Multimaps;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import io.holdfast.consensus.queue.BacklogPolicy;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.QueueGroupsSection;

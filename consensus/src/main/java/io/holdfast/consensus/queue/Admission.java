@@ -2,7 +2,6 @@ package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,7 +23,7 @@ public final class Admission {
 
     private final Sweeps sweeps;
     private final QueueResources resources;
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private long flyingRecords;
     private long flyingValueBytes;
@@ -39,11 +38,8 @@ public final class Admission {
      */
     public record Batch(int records, long valueBytes, int bytes) {}
 
-    private record Waiting(
-            List<Group> groups,
-            Batch batch,
-            Supplier<CompletableFuture<AppendResult>> append,
-            CompletableFuture<AppendResult> result) {}
+    private record Waiting<T>(
+            List<Group> groups, Batch batch, Supplier<CompletableFuture<T>> append, CompletableFuture<T> result) {}
 
     Admission(Sweeps sweeps, QueueResources resources) {
         this.sweeps = sweeps;
@@ -51,9 +47,8 @@ public final class Admission {
     }
 
     /** Completes like {@code append}, or fails with TOPIC_FULL without calling it. */
-    public CompletableFuture<AppendResult> admit(
-            List<Group> groups, Batch batch, Supplier<CompletableFuture<AppendResult>> append) {
-        Waiting one = new Waiting(groups, batch, append, new CompletableFuture<>());
+    public <T> CompletableFuture<T> admit(List<Group> groups, Batch batch, Supplier<CompletableFuture<T>> append) {
+        Waiting<T> one = new Waiting<>(groups, batch, append, new CompletableFuture<>());
         synchronized (this) {
             if (waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
                 return CompletableFuture.failedFuture(Refusal.later(
@@ -80,7 +75,7 @@ public final class Admission {
 
     private void decideAll() {
         while (true) {
-            Waiting first;
+            Waiting<?> first;
             long records;
             long valueBytes;
             synchronized (this) {
@@ -112,7 +107,7 @@ public final class Admission {
         }
     }
 
-    private @Nullable RuntimeException refusal(Waiting one, long records, long valueBytes) {
+    private @Nullable RuntimeException refusal(Waiting<?> one, long records, long valueBytes) {
         try {
             for (Group group : one.groups) {
                 QueuePolicy policy = resources.policies().of(group.id);
@@ -132,12 +127,13 @@ public final class Admission {
         boolean neverFits = batch.records > policy.recordsMax() || batch.valueBytes > policy.bytesMax();
         return Refusal.later(
                 ErrorReason.ERROR_REASON_TOPIC_FULL,
-                (neverFits ? "send smaller batches" : "consume records") + ", or raise the limit: the backlog of queue group '"
-                        + group.name + "' is limited to " + policy.limits() + ", and has no room for this batch",
+                (neverFits ? "send smaller batches" : "consume records")
+                        + ", or raise the limit: the backlog of queue group '" + group.name + "' is limited to "
+                        + policy.limits() + ", and has no room for this batch",
                 RETRY_AFTER);
     }
 
-    private void append(Waiting one) {
+    private <T> void append(Waiting<T> one) {
         addFlying(one.batch, 1);
         CompletableFuture.completedFuture(null)
                 .thenCompose(ok -> one.append.get())

@@ -12,8 +12,8 @@ final class Backlog {
     private Backlog() {}
 
     static long count(QueueState state, long endOfLog) {
-        long count = state.runs().records(RunPhase.RUN_PHASE_READY)
-                + state.runs().records(RunPhase.RUN_PHASE_WAITING);
+        long count =
+                state.runs().records(RunPhase.RUN_PHASE_READY) + state.runs().records(RunPhase.RUN_PHASE_WAITING);
         for (StatusRange run : state.untouched(0, endOfLog)) {
             count += run.length();
         }

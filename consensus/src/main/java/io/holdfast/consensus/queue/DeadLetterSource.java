@@ -1,11 +1,10 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.queue.state.DeadLetters;
-import java.util.function.Predicate;
-import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.QueueDeadMoved;
+import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.internal.v1.QueueDeadTarget;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the dead records of a partition's groups, so that the node can move them to the dead-letter topics or exchanges. Any thread. */

@@ -1,19 +1,19 @@
 package io.holdfast.consensus.queue;
 
-import io.holdfast.consensus.queue.state.StatusRange;
-import java.util.function.Function;
-import io.holdfast.internal.v1.DeathCause;
-import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.state.DeadLetters;
 import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.StatusRange;
+import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueOpen;
+import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueuePriority;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Decides, at the leader of a partition, which member gets which records next. Any thread; reads from disk. */

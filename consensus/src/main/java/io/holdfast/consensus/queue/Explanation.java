@@ -1,7 +1,7 @@
 package io.holdfast.consensus.queue;
 
-import io.holdfast.consensus.queue.state.DeadLetters;
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.queue.state.DeadLetters;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusMap;
@@ -185,7 +185,8 @@ final class Explanation {
         answer.setPhase(RecordPhase.RECORD_PHASE_DEAD)
                 .addExplanation("The group has given up on it: "
                         + (dead.getReason().isEmpty() ? "it was rejected" : dead.getReason()) + ".")
-                .addExplanation("It will be moved to the dead-letter " + (DeadLetters.isRouted(dead) ? "exchange." : "topic."));
+                .addExplanation(
+                        "It will be moved to the dead-letter " + (DeadLetters.isRouted(dead) ? "exchange." : "topic."));
     }
 
     private static ExplainRecordResponse.Builder whyNotNow(

@@ -124,7 +124,9 @@ public final class OperatorRequests {
             return can;
         }
         RecordCache.Found original = records.at(deadLetter.getOffset());
-        return original == null || (canCopy && couldBeDropped(groupId, original)) ? RedriveState.REDRIVE_STATE_GONE : can;
+        return original == null || (canCopy && couldBeDropped(groupId, original))
+                ? RedriveState.REDRIVE_STATE_GONE
+                : can;
     }
 
     private boolean couldBeDropped(long groupId, RecordCache.Found original) {

@@ -102,10 +102,8 @@ final class PriorityIndex {
         if (state.runs().size() < Candidates.RUNS_MAX) {
             return endOfLog;
         }
-        long first = state.runs().ready().stream()
-                .findFirst()
-                .map(StatusRange::from)
-                .orElse(state.floor());
+        long first =
+                state.runs().ready().stream().findFirst().map(StatusRange::from).orElse(state.floor());
         return Math.min(state.next(), first + Candidates.LOOK_AHEAD_RECORDS);
     }
 

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.queue;
 
-import java.util.concurrent.CompletableFuture;
 import io.holdfast.consensus.Leadership;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.EntryProposer;
@@ -9,6 +8,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.storage.log.LogSlice;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** What {@link QueueCoordinator} needs from its partition. Any thread; every failure is a {@link Refusal}. */

@@ -188,7 +188,8 @@ final class Sweep {
     }
 
     private int lettersMax() {
-        return Math.min(Drops.AT_ONCE, DEAD_PENDING_MAX - ask(state -> state.dead().pendingCount()));
+        return Math.min(
+                Drops.AT_ONCE, DEAD_PENDING_MAX - ask(state -> state.dead().pendingCount()));
     }
 
     /** The oldest records, without which the backlog is within its limits. */

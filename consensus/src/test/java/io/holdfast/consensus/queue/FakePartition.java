@@ -2,8 +2,6 @@ package io.holdfast.consensus.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.function.LongToIntFunction;
-import java.util.function.LongUnaryOperator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
@@ -42,6 +40,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.function.LongToIntFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -265,7 +265,11 @@ final class FakePartition implements QueuePartition {
         }
         String key = keys.get((int) offset);
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-        builder.add(new LogRecord(0, key.isEmpty() ? null : key.getBytes(UTF_8), new byte[valueBytes.applyAsInt(offset)], headers.apply(offset)));
+        builder.add(new LogRecord(
+                0,
+                key.isEmpty() ? null : key.getBytes(UTF_8),
+                new byte[valueBytes.applyAsInt(offset)],
+                headers.apply(offset)));
         ByteBuffer batch = builder.build();
         RecordBatch.stamp(batch, offset, term);
         long timeMs = appendMs == null ? 0 : appendMs.applyAsLong(offset);

@@ -1,11 +1,11 @@
 package io.holdfast.consensus.queue;
 
-import io.holdfast.v1.QueueConfig;
 import io.holdfast.consensus.ManualTimer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.Outcome;
+import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
 import io.holdfast.v1.Start;

@@ -37,8 +37,10 @@ final class BacklogLimits {
                 parts.stream().mapToInt(RecordBatch::recordCount).sum(),
                 limitsBytes ? valueBytes(parts) : 0,
                 BatchAppend.bytes(appends));
-        return replica.queues().coordinator().admission().admit(groups, batch, () -> replica.writes()
-                .append(appends));
+        return replica.queues()
+                .coordinator()
+                .admission()
+                .admit(groups, batch, () -> replica.writes().append(appends));
     }
 
     private static long valueBytes(List<RecordBatch> parts) {

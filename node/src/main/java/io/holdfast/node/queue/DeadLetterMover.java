@@ -116,7 +116,8 @@ final class DeadLetterMover {
         return CompletableFuture.completedFuture(group.getGroupId()).thenCompose(id -> switch (source.next(id)) {
             case NONE -> CompletableFuture.completedFuture(false);
             case TOPIC -> moveToTopic(replica, source, group);
-            case EXCHANGE -> source.oldestRouted(id, LETTERS_MAX).thenCompose(letters -> routed.send(source, group, letters));
+            case EXCHANGE ->
+                source.oldestRouted(id, LETTERS_MAX).thenCompose(letters -> routed.send(source, group, letters));
         });
     }
 

@@ -1,8 +1,8 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.log.LogServices;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.queue.letters.DeadLetterOperations;
 import io.holdfast.node.queue.letters.LetterTopics;
@@ -16,7 +16,12 @@ public final class QueueServices implements AutoCloseable {
     private final QueueTicker ticker;
     private final SweepTicker sweeps;
 
-    public QueueServices(NodeContext node, LogServices log, TransactionGate transactions, ParentGates gates, DeadLetterRoute exchanges) {
+    public QueueServices(
+            NodeContext node,
+            LogServices log,
+            TransactionGate transactions,
+            ParentGates gates,
+            DeadLetterRoute exchanges) {
         ClusterState state = node.state();
         QueueMetrics metrics = new QueueMetrics(node.metrics().registry());
         QueueGroupDirectory groups = new QueueGroupDirectory(node, log::ends);
@@ -33,7 +38,8 @@ public final class QueueServices implements AutoCloseable {
         node.api().add(members.service());
         node.api().add(new QueueGroupOperations(node, groups, local, redrive).service());
         node.api().add(new DeadLetterOperations(node.headers(), groups::get, letters, redrive).service());
-        DeadLetterMover mover = new DeadLetterMover(state, node.metadata(), log.appends(), node.forwarder(), new RoutedLetters(exchanges), metrics);
+        DeadLetterMover mover = new DeadLetterMover(
+                state, node.metadata(), log.appends(), node.forwarder(), new RoutedLetters(exchanges), metrics);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
         sweeps = new SweepTicker(state, node.executor(), node.timer());
     }

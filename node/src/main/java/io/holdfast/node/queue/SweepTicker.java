@@ -1,8 +1,8 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.consensus.queue.BacklogPolicy;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.BacklogPolicy;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.RepeatedTask;
@@ -32,7 +32,8 @@ final class SweepTicker implements AutoCloseable {
     private void tick() {
         QueueGroups groups = state.image().groups();
         for (PartitionReplica replica : state.openReplicas()) {
-            List<GroupRow> swept = groups.withBacklogRules(replica.group().group().topicId());
+            List<GroupRow> swept =
+                    groups.withBacklogRules(replica.group().group().topicId());
             if (swept.stream().anyMatch(SweepTicker::isUrgent) && state.leads(replica)) {
                 sweep(replica, swept);
             }

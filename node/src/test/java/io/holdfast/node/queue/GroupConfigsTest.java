@@ -3,11 +3,11 @@ package io.holdfast.node.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.v1.DeadLetterExchange;
-import io.holdfast.v1.QueueOrder;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueOrder;
 import org.junit.jupiter.api.Test;
 
 class GroupConfigsTest {

@@ -1,18 +1,18 @@
 package io.holdfast.consensus.queue.state;
 
-import java.util.Set;
-import io.holdfast.internal.v1.QueueDeadRouted;
-import io.holdfast.internal.v1.DeathCause;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.holdfast.internal.v1.DeadNumbers;
 import io.holdfast.internal.v1.DeadRecord;
+import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.internal.v1.OffsetRange;
+import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.internal.v1.QueueRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 

@@ -1,9 +1,9 @@
 package io.holdfast.consensus.queue.state;
 
-import io.holdfast.internal.v1.QueueDrop;
-import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.DeadRecord;
+import io.holdfast.internal.v1.DeathCause;
+import io.holdfast.internal.v1.QueueDrop;
 import io.holdfast.internal.v1.RunPhase;
 
 /**

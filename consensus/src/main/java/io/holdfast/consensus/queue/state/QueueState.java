@@ -1,18 +1,17 @@
 package io.holdfast.consensus.queue.state;
 
-import java.util.function.Consumer;
-import io.holdfast.internal.v1.QueueDeadRouted;
-import io.holdfast.internal.v1.QueueDrop;
-import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.internal.v1.DeadRecord;
+import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.LeasedRange;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;
 import io.holdfast.internal.v1.QueueAdvance;
+import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.internal.v1.QueueDecide;
 import io.holdfast.internal.v1.QueueDiscard;
+import io.holdfast.internal.v1.QueueDrop;
 import io.holdfast.internal.v1.QueueExpire;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.QueueResult;
@@ -22,6 +21,7 @@ import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.Outcome;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,8 +205,11 @@ public final class QueueState {
 
     /** Ends the given leases if they are still live and overdue. */
     void expire(QueueExpire expire, long clockMs, AppliedEntry entry) {
-        Failures.Limit limit =
-                Failures.Limit.of(expire.getFailuresMax(), expire.getDiscardDead(), expire.getParkDead(), Failures.routedAs(expire.getRoutesDead(), DeathCause.DEATH_CAUSE_FAILED));
+        Failures.Limit limit = Failures.Limit.of(
+                expire.getFailuresMax(),
+                expire.getDiscardDead(),
+                expire.getParkDead(),
+                Failures.routedAs(expire.getRoutesDead(), DeathCause.DEATH_CAUSE_FAILED));
         for (LeasedRange lease : expire.getLeasesList()) {
             for (StatusRange run :
                     progress.within(lease.getRange().getFrom(), lease.getRange().getTo())) {
@@ -228,7 +231,11 @@ public final class QueueState {
                     switch (decide.getDecision()) {
                         case PARKED_DECISION_RETRY ->
                             progress.set(run, run.status().forgiven());
-                        case PARKED_DECISION_REJECT -> failures.die(run, run.status(), Failures.routedAs(decide.getRoutesDead(), DeathCause.DEATH_CAUSE_REJECTED));
+                        case PARKED_DECISION_REJECT ->
+                            failures.die(
+                                    run,
+                                    run.status(),
+                                    Failures.routedAs(decide.getRoutesDead(), DeathCause.DEATH_CAUSE_REJECTED));
                         default -> progress.set(run, Status.DONE);
                     }
                     result.addDecided(range(run.from(), run.to()));
