@@ -3,6 +3,7 @@ package io.holdfast.node.queue.feed;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.AcquireTerms;
+import io.holdfast.consensus.queue.Demand;
 import io.holdfast.consensus.queue.KeptLeases;
 import io.holdfast.consensus.queue.LeasedRecord;
 import io.holdfast.internal.v1.AttendRequest;
@@ -96,6 +97,7 @@ final class Desk {
                         AttendResponse.newBuilder().setConflict(true).build());
             }
             if (attendance.getVersion() >= seat.attendance.getVersion()) {
+                noteDemand(seat, attendance);
                 seat.attendance = attendance;
             }
             hadConsumers |= request.getConsumerLeft();
@@ -107,6 +109,16 @@ final class Desk {
                     isReconciled,
                     (ok, is) -> AttendResponse.newBuilder().setNeedsHeld(!is).build());
         });
+    }
+
+    /** A new consumer gets the records that arrive before its first request, even if they would expire at once. */
+    private void noteDemand(Seat seat, Attendance next) {
+        Demand demand = replica.queues().coordinator().demand();
+        if (next.getConsumers() == 0) {
+            demand.left(groupId, seat.member);
+        } else if (next.getConsumers() > seat.attendance.getConsumers()) {
+            demand.expect(groupId, seat.member);
+        }
     }
 
     /** Releases the leases whose answers the feed has never received. Completes with false if a later list has replaced this one. */
@@ -183,6 +195,7 @@ final class Desk {
     CompletableFuture<QueueCounts> counts(boolean isUse) {
         return barrier()
                 .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId))
+                .thenCompose(ok -> replica.queues().coordinator().sweeps().whenSwept(groupId))
                 .thenCompose(ok -> call(() -> {
                     long now = serial.nanoTime();
                     usedNanos = isUse || seats.consumers() > 0 ? now : usedNanos;
