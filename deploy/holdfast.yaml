@@ -174,6 +174,11 @@ live:
   subscriber-pending: 64MiB
   node-pending: 128MiB
 
+temporary:
+  # Heap for the messages of one temporary queue, and of all that were declared on this node. A full queue refuses new messages.
+  queue-memory: 64MiB
+  node-memory: 128MiB
+
 producers:
   # A partition forgets an idempotent producer that has sent no batch for this time. The second time is for producers with
   # a name.

@@ -69,6 +69,7 @@ public record NodeConfig(
         ProducerLimits producers,
         TransactionLimits transactions,
         LiveLimits live,
+        TemporaryLimits temporary,
         Security security,
         Duration shutdownTimeout,
         Map<Setting, String> values) {
@@ -211,6 +212,7 @@ public record NodeConfig(
                         read.integer(Setting.PRODUCERS_PER_PARTITION, 1, Integer.MAX_VALUE)),
                 TransactionLimits.of(read),
                 LiveLimits.of(read),
+                TemporaryLimits.of(read),
                 security(read, bindHost.isEmpty() ? host : bindHost),
                 read.duration(Setting.SHUTDOWN_TIMEOUT),
                 Map.copyOf(values));

@@ -70,6 +70,8 @@ public enum Setting {
     LIVE_SUBSCRIPTIONS("live.subscriptions", "200000"),
     LIVE_SUBSCRIBER_PENDING("live.subscriber-pending", "64MiB"),
     LIVE_NODE_PENDING("live.node-pending", "128MiB"),
+    TEMPORARY_QUEUE_MEMORY("temporary.queue-memory", "64MiB"),
+    TEMPORARY_NODE_MEMORY("temporary.node-memory", "128MiB"),
     SECURITY("security", ""),
     SECURITY_CERTIFICATES("security.certificates", ""),
     SECURITY_PLAINTEXT("security.plaintext", "refuse"),

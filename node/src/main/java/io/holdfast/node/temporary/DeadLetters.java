@@ -1,0 +1,92 @@
+package io.holdfast.node.temporary;
+
+import io.holdfast.node.message.DeadLetterRoute.Cause;
+import io.holdfast.node.message.QueueSettings;
+import io.holdfast.v1.QueueDeclaration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Takes the dead letters of one temporary queue to its exchange in their order, or drops them if it has none. They count as memory of the
+ * queue until they are stored, and they outlive the queue. Any thread.
+ */
+final class DeadLetters {
+    static final int ATTEMPTS_MAX = 5;
+
+    private static final int IN_FLIGHT_MAX = 256;
+    private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final QueueDeclaration queue;
+    private final QueueSettings settings;
+    private final QueueMemory.Share memory;
+    private final QueueSurroundings node;
+    private final Queue<Letter> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final Pump pump = new Pump(this::sendWaiting);
+
+    private record Letter(Entry entry, Cause cause, String exchange) {}
+
+    DeadLetters(QueueDeclaration queue, QueueSettings settings, QueueMemory.Share memory, QueueSurroundings node) {
+        this.queue = queue;
+        this.settings = settings;
+        this.memory = memory;
+        this.node = node;
+    }
+
+    /** Calls nothing outside, so the queue can hold its lock. {@link #send} must follow. */
+    void add(Entry entry, Cause cause) {
+        String exchange = settings.deadLetterExchange();
+        if (exchange == null) {
+            memory.giveBack(entry.bytes);
+        } else {
+            waiting.add(new Letter(entry, cause, exchange));
+        }
+    }
+
+    void send() {
+        if (!waiting.isEmpty()) {
+            pump.run();
+        }
+    }
+
+    private void sendWaiting() {
+        while (inFlight.get() < IN_FLIGHT_MAX && !waiting.isEmpty()) {
+            inFlight.incrementAndGet();
+            attempt(waiting.remove(), 1);
+        }
+    }
+
+    private void attempt(Letter letter, int attempt) {
+        route(letter).whenComplete((isStored, failure) -> {
+            if (failure != null && attempt < ATTEMPTS_MAX) {
+                long due = node.clock().now() + (FIRST_RETRY_NANOS << (attempt - 1));
+                node.clock().at(due, () -> attempt(letter, attempt + 1));
+                return;
+            }
+            if (failure != null) {
+                node.metrics().lostDeadLetters.inc();
+            }
+            memory.giveBack(letter.entry.bytes);
+            inFlight.decrementAndGet();
+            send();
+        });
+    }
+
+    private CompletableFuture<Boolean> route(Letter letter) {
+        try {
+            return node.deadLetters()
+                    .send(
+                            queue.getNamespace(),
+                            queue.getName(),
+                            letter.exchange,
+                            settings.deadLetterRoutingKey(),
+                            letter.entry.message,
+                            letter.cause);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.holdfast.node.temporary;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageProperty;
+import io.holdfast.v1.TypedValue;
+import java.util.Map;
+
+/** A message in a temporary queue. The lock of the queue guards it. Times are those of {@link QueueClock}. */
+final class Entry {
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** About the heap of a message without content, in the sorted sets of its queue. */
+    private static final int MESSAGE_BYTES = 400;
+    /** The same for a property, a header, or a value in a header. */
+    private static final int VALUE_BYTES = 100;
+
+    private static final MessageProperty[] PROPERTIES = MessageProperty.values();
+
+    final Message message;
+    /** What it counts for in the memory. */
+    final long bytes;
+
+    final int priority;
+    /** Its place among the messages of the same priority, or of the same time. */
+    long number;
+    /** When its delay ends, and from then on when it expires. */
+    long deadline;
+
+    int deliveries;
+
+    Entry(Message message, int priority) {
+        this.message = message;
+        this.priority = priority;
+        bytes = bytesOf(message);
+    }
+
+    /** What it counts for in the queue's own limit of bytes. */
+    int bodyBytes() {
+        return message.body().size();
+    }
+
+    private static long bytesOf(Message message) {
+        long bytes = MESSAGE_BYTES + message.body().size() + bytesOf(message.headers());
+        for (MessageProperty property : PROPERTIES) {
+            ByteString value = message.properties().bytes(property);
+            bytes += value == null ? 0 : VALUE_BYTES + value.size();
+        }
+        return bytes + message.exchange().length() + message.routingKey().length();
+    }
+
+    private static long bytesOf(Map<String, TypedValue> fields) {
+        long bytes = 0;
+        for (Map.Entry<String, TypedValue> field : fields.entrySet()) {
+            bytes += VALUE_BYTES + field.getKey().length() + bytesOf(field.getValue());
+        }
+        return bytes;
+    }
+
+    private static long bytesOf(TypedValue value) {
+        return VALUE_BYTES
+                + switch (value.getKindCase()) {
+                    case TABLE -> bytesOf(value.getTable().getFieldsMap());
+                    case LIST ->
+                        value.getList().getValuesList().stream()
+                                .mapToLong(Entry::bytesOf)
+                                .sum();
+                    default -> value.getSerializedSize();
+                };
+    }
+}

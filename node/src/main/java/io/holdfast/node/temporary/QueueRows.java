@@ -1,0 +1,21 @@
+package io.holdfast.node.temporary;
+
+import io.holdfast.v1.DeclaredQueue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What temporary queues need of the declarations in the metadata. Any thread. */
+interface QueueRows {
+    /** Null unless it is a temporary queue of this process. */
+    @Nullable
+    DeclaredQueue find(String namespace, String name);
+
+    /** The metadata index of what {@link #find} sees. */
+    long index();
+
+    /** Completes when this node has reached the index, or has waited for it too long. */
+    CompletableFuture<Void> reach(long index);
+
+    /** Completes when the declaration is gone, or when that takes too long; the deletion then goes on. It never fails. */
+    CompletableFuture<Void> delete(DeclaredQueue queue);
+}
