@@ -1,0 +1,195 @@
+package io.holdfast.node.broker;
+
+import com.google.common.primitives.Ints;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.broker.BrokerChannel.Got;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.QueueReader;
+import io.holdfast.node.queue.feed.LeasedMessage;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.TransactionRef;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consuming half of a {@link BrokerChannel}, for queues of both kinds. It applies the limits of the user, and knows what the
+ * channel holds. Any thread; no method blocks.
+ */
+final class ChannelConsumers {
+    private static final String CALL = "Receive";
+
+    private final NodeConsumers all;
+    private final Supplier<RequestContext> contexts;
+    private final Function<String, CompletableFuture<DeclaredQueue>> queues;
+    private final HeldMessages held = new HeldMessages(System::nanoTime);
+    private final Set<ChannelConsumer> consumers = ConcurrentHashMap.newKeySet();
+
+    /** The gateway has finished with it when it asks for the next one. */
+    private volatile @Nullable LeasedMessage lastGot;
+
+    private volatile boolean usesTemporary;
+    private boolean isClosed;
+
+    ChannelConsumers(
+            NodeConsumers all,
+            Supplier<RequestContext> contexts,
+            Function<String, CompletableFuture<DeclaredQueue>> queues) {
+        this.all = all;
+        this.contexts = contexts;
+        this.queues = queues;
+    }
+
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms terms, MessageReceiver receiver) {
+        RequestContext context = contexts.get();
+        return find(context, queue).thenCompose(source -> {
+            ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
+            whileOpen(() -> consumers.add(consumer));
+            QueueReader reader = source.queue().hasLogged() ? all.logged : all.temporary;
+            return consumer.start(reader.consume(context, source.queue(), terms, consumer));
+        });
+    }
+
+    private MessageReceiver throttled(MessageReceiver receiver) {
+        Principal principal = contexts.get().principal();
+        return new MessageReceiver() {
+            @Override
+            public CompletableFuture<?> receive(List<HeldMessage> messages) {
+                return all.rates.hasLimits(principal)
+                        ? CompletableFuture.allOf(charge(messages), receiver.receive(messages))
+                        : receiver.receive(messages);
+            }
+
+            @Override
+            public void ended(Refusal cause) {
+                receiver.ended(cause);
+            }
+        };
+    }
+
+    /** Completes when the user's limit for consuming has room for these messages. */
+    private CompletableFuture<Void> charge(List<HeldMessage> messages) {
+        long bytes =
+                messages.stream().mapToLong(one -> one.message().body().size()).sum();
+        return all.rates.deliver(contexts.get(), Ints.saturatedCast(bytes), false);
+    }
+
+    CompletableFuture<Optional<Got>> get(String queue) {
+        RequestContext context = contexts.get();
+        return find(context, queue).thenCompose(source -> {
+            whileOpen(() -> {});
+            CompletableFuture<Optional<Got>> got =
+                    source.queue().hasLogged() ? getLogged(source.queue()) : getTemporary(context, source.queue());
+            return got.thenCompose(
+                    found -> found.isEmpty() ? CompletableFuture.completedFuture(found) : hold(found.get(), source));
+        });
+    }
+
+    private CompletableFuture<Optional<Got>> getLogged(DeclaredQueue queue) {
+        return all.logged
+                .getAndCount(queue)
+                .thenApply(found -> found.map(got -> {
+                    LeasedMessage before = lastGot;
+                    lastGot = got.message();
+                    if (before != null) {
+                        before.passedOn();
+                    }
+                    return new Got(got.message(), got.remaining());
+                }));
+    }
+
+    private CompletableFuture<Optional<Got>> getTemporary(RequestContext context, DeclaredQueue queue) {
+        return all.temporary
+                .get(context, queue)
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : all.temporary
+                                .counts(context, queue, false)
+                                .handle((counts, failure) ->
+                                        Optional.of(new Got(found.get(), failure == null ? counts.getReady() : 0))));
+    }
+
+    private CompletableFuture<Optional<Got>> hold(Got got, Source source) {
+        List<HeldMessage> passed =
+                held.hold(List.of(got.message()), new HeldMessages.Timeout(source.timeoutNanos(), () -> {}));
+        return charge(passed)
+                .thenApply(ok -> passed.stream().findFirst().map(message -> new Got(message, got.remaining())));
+    }
+
+    private CompletableFuture<Source> find(RequestContext context, String name) {
+        return all.rates
+                .admit(context, 0, true)
+                .thenCompose(ok -> queues.apply(name))
+                .thenApply(queue -> {
+                    if (queue.hasTemporary()) {
+                        usesTemporary = true;
+                    }
+                    return Source.of(all.node.state().image(), queue);
+                });
+    }
+
+    private synchronized void whileOpen(Runnable step) {
+        if (isClosed) {
+            throw Refusal.invalid("open another channel: this one is closed");
+        }
+        all.add(this);
+        step.run();
+    }
+
+    /** Completes when the settlements so far have taken effect, or have failed. It never fails. */
+    CompletableFuture<Void> synced() {
+        return usesTemporary ? CompletableFuture.allOf(held.synced(), all.temporary.synced()) : held.synced();
+    }
+
+    /** See {@link BrokerChannel#close}. */
+    CompletableFuture<Void> close() {
+        synchronized (this) {
+            isClosed = true;
+            all.remove(this);
+        }
+        CompletableFuture<Void> cancelled = CompletableFuture.allOf(
+                consumers.stream().map(ChannelConsumer::cancel).toArray(CompletableFuture[]::new));
+        held.close();
+        return cancelled.thenCompose(ok -> synced());
+    }
+
+    // ---- transactions
+
+    static boolean hasLogged(List<HeldMessage> messages) {
+        return !HeldMessages.logged(messages).isEmpty();
+    }
+
+    /** See {@link LeasedMessage#acceptIn}. It leaves out the messages that are not of logged queues. */
+    static CompletableFuture<Void> acceptIn(TransactionRef transaction, List<HeldMessage> messages) {
+        return LeasedMessage.acceptIn(transaction, HeldMessages.logged(messages));
+    }
+
+    // ---- regular checks
+
+    void releaseOverdue() {
+        held.releaseOverdue();
+    }
+
+    void checkPermissions() {
+        if (!all.node.access().isEnforced() || all.node.state().isLoading()) {
+            return;
+        }
+        for (ChannelConsumer consumer : consumers) {
+            try {
+                all.node.access().check(contexts.get(), CALL, consumer.needs());
+            } catch (Refusal lost) {
+                consumer.end(lost);
+            }
+        }
+    }
+}
