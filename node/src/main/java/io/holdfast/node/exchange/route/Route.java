@@ -1,0 +1,15 @@
+package io.holdfast.node.exchange.route;
+
+import io.holdfast.v1.DeclaredQueue;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Where a message goes. Each queue occurs once.
+ *
+ * @param delayed the queues to which each way leads through a delayed exchange, if the message asks for a delay
+ * @param reachesSubjects whether it comes, without a delay, to the exchange whose routing keys are subjects
+ */
+public record Route(Collection<DeclaredQueue> queues, Collection<DeclaredQueue> delayed, boolean reachesSubjects) {
+    static final Route NOWHERE = new Route(List.of(), List.of(), false);
+}
