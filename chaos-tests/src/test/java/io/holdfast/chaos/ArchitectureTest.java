@@ -15,6 +15,8 @@ import com.tngtech.archunit.library.GeneralCodingRules;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.router.TopicSender;
+import io.holdfast.node.router.TransactionSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +148,18 @@ class ArchitectureTest {
                 .callMethod(Caller.class, "proven", Principal.class)
                 .orShould()
                 .callConstructor(Caller.class, Principal.class, BooleanSupplier.class)
+                .check(classes);
+    }
+
+    /** They write with the permissions of the node, for the broker, which has checked those of its client. */
+    @Test
+    void shouldKeepUncheckedWritesFromGateways() {
+        noClasses()
+                .that()
+                .resideInAPackage(GATEWAYS + "*..")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(TopicSender.class, TransactionSender.class)
                 .check(classes);
     }
 

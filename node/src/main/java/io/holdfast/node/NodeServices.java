@@ -2,11 +2,16 @@ package io.holdfast.node;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.admin.AdminServices;
+import io.holdfast.node.broker.Broker;
+import io.holdfast.node.broker.DeadLetterPublisher;
+import io.holdfast.node.broker.NodeConsumers;
 import io.holdfast.node.compaction.Compactor;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.exchange.ExchangeServices;
+import io.holdfast.node.exchange.Topology;
 import io.holdfast.node.gateway.Gateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -18,12 +23,12 @@ import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveLinks;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.SubjectIndexer;
-import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
 import io.holdfast.node.monitor.MonitorServices;
 import io.holdfast.node.pubsub.SubjectServices;
 import io.holdfast.node.queue.QueueServices;
+import io.holdfast.node.queue.feed.LoggedQueues;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.MetadataRefresh;
@@ -34,11 +39,11 @@ import io.holdfast.node.router.Router;
 import io.holdfast.node.schedule.ScheduleServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
+import io.holdfast.node.temporary.TemporaryQueues;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** What a node offers to clients. Each feature and each gateway has a line here, and adds its own operations. */
 final class NodeServices {
@@ -80,9 +85,9 @@ final class NodeServices {
         steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
         UserOperations.add(node);
         ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
-        DeadLetterRoute noExchanges =
-                (namespace, queue, exchange, key, message, cause) -> CompletableFuture.completedFuture(false);
-        steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, noExchanges));
+        DeadLetterPublisher deadLetters = new DeadLetterPublisher(node);
+        QueueServices queueGroups =
+                steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
         steps.started("retention", new Retention(state, consumers, node.executor(), node.timer()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
@@ -100,7 +105,9 @@ final class NodeServices {
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
-        GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router, log.writer());
+        Broker.Queues queues = startDeclaredQueues(node, base, security, queueGroups, deadLetters, steps);
+        Broker broker = steps.started("broker", new Broker(node, queues, router, bus, operations::call));
+        GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router, broker, log.writer());
         Logins logins = security.logins();
         gateways = steps.started(
                 "gateways",
@@ -111,6 +118,27 @@ final class NodeServices {
         if (base.http != null) {
             base.http.serve(gateway, logins, gateways.webSockets());
         }
+    }
+
+    private static Broker.Queues startDeclaredQueues(
+            NodeContext node,
+            NodeFoundation base,
+            NodeSecurity security,
+            QueueServices queueGroups,
+            DeadLetterPublisher deadLetters,
+            Steps steps) {
+        Topology topology = steps.started("topology", new Topology(node));
+        LoggedQueues logged =
+                steps.started("logged queues", new LoggedQueues(node, queueGroups.local(), topology::lastConsumerLeft));
+        TemporaryQueues temporary = steps.started(
+                "temporary queues", new TemporaryQueues(node, base.channels, base.server, topology, deadLetters));
+        return new Broker.Queues(
+                topology,
+                steps.started("exchanges", new ExchangeServices(node, topology, logged, temporary)),
+                temporary,
+                steps.started(
+                        "consumers", new NodeConsumers(node, security.guard().rates(), logged, temporary)),
+                deadLetters);
     }
 
     /** Refuses new writes from now on, so that clients send them to other nodes. Stores the accepted messages of subjects first. */

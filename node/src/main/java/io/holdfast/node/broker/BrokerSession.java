@@ -11,15 +11,14 @@ import java.util.function.Supplier;
  * What one connection does with the exchanges and queues of one namespace. Each call checks permissions and limits. Futures complete on
  * any thread, and fail with a {@code Refusal} whose text is for the client. One thread at a time calls; no method blocks.
  */
-public interface BrokerSession extends AutoCloseable {
+public interface BrokerSession {
     Declarations declarations();
 
     /** A new line of work, in which calls take effect in their order. */
     BrokerChannel newChannel();
 
-    /** Closes the channels, and deletes the exclusive queues. */
-    @Override
-    void close();
+    /** Closes the channels, and deletes the exclusive queues. Completes when the published messages have their results. It never fails. */
+    CompletableFuture<Void> close();
 
     /** What became of a published {@link Message}. */
     enum Published {
@@ -38,8 +37,6 @@ public interface BrokerSession extends AutoCloseable {
          * @param revoked runs if the namespace is deleted, or the user may no longer use it
          */
         CompletableFuture<BrokerSession> open(
-                Supplier<RequestContext> contexts,
-                String namespace,
-                Consumer<Refusal> revoked);
+                Supplier<RequestContext> contexts, String namespace, Consumer<Refusal> revoked);
     }
 }

@@ -1,18 +1,26 @@
 package io.holdfast.node.broker;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.exchange.TopologySession;
+import io.holdfast.node.live.LiveBus;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.Binding;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Exchange;
+import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.QueueStatus;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** What gateways see of a {@link TopologySession}. */
+/** What gateways see of a {@link TopologySession}. To them, the address of a direct reply is a queue too. */
 final class SessionDeclarations implements Declarations {
     private final TopologySession session;
+    private final LiveBus bus;
 
-    SessionDeclarations(TopologySession session) {
+    SessionDeclarations(TopologySession session, LiveBus bus) {
         this.session = session;
+        this.bus = bus;
     }
 
     @Override
@@ -32,12 +40,29 @@ final class SessionDeclarations implements Declarations {
 
     @Override
     public CompletableFuture<Declared> declareQueue(QueueDeclaration declaration) {
-        return session.declareQueue(declaration).thenApply(SessionDeclarations::declared);
+        return ReplyAddresses.isDirect(declaration.getName())
+                ? checkReplies(declaration.getName())
+                : session.declareQueue(declaration).thenApply(SessionDeclarations::declared);
     }
 
     @Override
     public CompletableFuture<Declared> checkQueue(String name) {
-        return session.checkQueue(name).thenApply(SessionDeclarations::declared);
+        return ReplyAddresses.isDirect(name)
+                ? checkReplies(name)
+                : session.checkQueue(name).thenApply(SessionDeclarations::declared);
+    }
+
+    /** Tells a server whether its caller still waits. */
+    private CompletableFuture<Declared> checkReplies(String address) {
+        Subject inbox = ReplyAddresses.inbox(address);
+        if (address.equals(BrokerChannel.DIRECT_REPLY) || (inbox != null && bus.hasSubscriber(inbox))) {
+            return CompletableFuture.completedFuture(new Declared(
+                    address, QueueCounts.newBuilder().setConsumers(1).build()));
+        }
+        return CompletableFuture.failedFuture(Refusal.of(
+                ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND,
+                "no consumer waits for replies at '" + address + "'",
+                Map.of("queue", address)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.node.broker.BrokerSession;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.log.BatchWriter;
@@ -28,6 +29,7 @@ public final class GatewayContext {
     private final GatewayUsers users;
     private final GatewaySettings settings;
     private final Router router;
+    private final BrokerSession.Opener broker;
     private final BatchWriter batches;
 
     public GatewayContext(
@@ -35,6 +37,7 @@ public final class GatewayContext {
             GatewayOperations operations,
             ConsumerGroupServices consumerGroups,
             Router router,
+            BrokerSession.Opener broker,
             BatchWriter batches) {
         this.node = node;
         this.operations = operations;
@@ -46,6 +49,7 @@ public final class GatewayContext {
         this.users = new GatewayUsers(node);
         this.settings = new GatewaySettings(node);
         this.router = router;
+        this.broker = broker;
         this.batches = batches;
     }
 
@@ -86,6 +90,11 @@ public final class GatewayContext {
     /** Publishes to subjects, and subscribes to them. */
     public Router subjects() {
         return router;
+    }
+
+    /** Exchanges and declared queues. */
+    public BrokerSession.Opener broker() {
+        return broker;
     }
 
     public GatewayUsers users() {

@@ -100,6 +100,21 @@ public final class MessageRecords {
         return Long.parseLong(text);
     }
 
+    /** @throws Refusal if a record could not keep one of the properties */
+    public static void check(MessageProperties properties) {
+        for (MessageProperty property : PROPERTIES) {
+            ByteString value = properties.bytes(property);
+            if (value != null && property != MessageProperty.EXPIRATION && !fits(property, value)) {
+                throw Refusal.invalid("invalid " + property.label() + ": write "
+                        + switch (property) {
+                            case DELIVERY_MODE, PRIORITY -> "a number from 0 to " + OCTET_MAX;
+                            case TIMESTAMP -> "the seconds since 1970";
+                            default -> "at most " + SHORT_BYTES_MAX + " bytes";
+                        });
+            }
+        }
+    }
+
     private static boolean isExpiration(String text) {
         return isNumber(text, QueueSettings.MILLIS_MAX);
     }

@@ -184,7 +184,8 @@ public final class Routes {
                     return false;
                 }
             }
-            TypedValue alternate = hasMatched ? null : exchange.getArgumentsMap().get(ALTERNATE);
+            TypedValue alternate =
+                    hasMatched ? null : exchange.getArgumentsMap().get(ALTERNATE);
             if (alternate != null && alternate.getText().isEmpty()) {
                 keys.forEach(this::deliver);
             } else if (alternate != null) {

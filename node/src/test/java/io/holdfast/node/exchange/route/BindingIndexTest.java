@@ -69,11 +69,13 @@ class BindingIndexTest {
 
     @Test
     void shouldEndASearchWithManyWildcards() {
-        assertThat(topicMatches("#.a.".repeat(60) + "b", "a.".repeat(127) + "a")).isFalse();
+        assertThat(topicMatches("#.a.".repeat(60) + "b", "a.".repeat(127) + "a"))
+                .isFalse();
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"EXCHANGE_TYPE_DIRECT", "EXCHANGE_TYPE_FANOUT", "EXCHANGE_TYPE_TOPIC", "EXCHANGE_TYPE_HEADERS"})
+    @EnumSource(
+            names = {"EXCHANGE_TYPE_DIRECT", "EXCHANGE_TYPE_FANOUT", "EXCHANGE_TYPE_TOPIC", "EXCHANGE_TYPE_HEADERS"})
     void shouldFindWhatACheckOfEachBindingFindsWhileBindingsChange(ExchangeType type) {
         long seed = Long.getLong("holdfast.seed", System.nanoTime());
         System.out.println("-Dholdfast.seed=" + seed);

@@ -44,7 +44,8 @@ class RoutesTest {
 
     private void link(String source, String key, String exchange) {
         Binding.Builder binding = Binding.newBuilder().setSource(source).setKey(key);
-        namespace = namespace.change().add(binding.setExchange(exchange).build()).build();
+        namespace =
+                namespace.change().add(binding.setExchange(exchange).build()).build();
     }
 
     private List<String> queues(String exchange, String... keys) {
@@ -128,7 +129,8 @@ class RoutesTest {
                 () -> {
                     for (int i = 1; i < 2000; i++) {
                         bind("amq.topic", i % 2 == 0 ? "#" : "*", "q" + i);
-                        namespace = namespace.change().removeQueue("q" + (i - 1)).build();
+                        namespace =
+                                namespace.change().removeQueue("q" + (i - 1)).build();
                         assertThat(queues("amq.topic", "k")).containsExactly("q" + i);
                     }
                 },

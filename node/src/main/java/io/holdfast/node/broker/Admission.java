@@ -1,0 +1,162 @@
+package io.holdfast.node.broker;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.exchange.route.Route;
+import io.holdfast.node.exchange.route.RoutingKeys;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageProperty;
+import io.holdfast.node.message.MessageRecords;
+import io.holdfast.node.request.ExchangeAccess;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.router.RecentMetadata;
+import io.holdfast.node.router.TopicSender;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Exchange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the messages of one client, and decides which copies each gets. One message at a time. */
+final class Admission {
+    private final BrokerParts parts;
+    private final String namespace;
+    private final TopicSender sender;
+    private final Permits permits;
+
+    Admission(BrokerParts parts, Supplier<RequestContext> contexts, String namespace, TopicSender sender) {
+        this.parts = parts;
+        this.namespace = namespace;
+        this.sender = sender;
+        permits = new Permits(parts, contexts, sender, namespace);
+    }
+
+    /** Complete at once, unless this node must first make sure that it knows all exchanges and queues. It may also throw its refusal. */
+    CompletableFuture<List<Copy>> admit(Message message) {
+        MessageRecords.check(message.properties());
+        List<String> all = RoutingKeys.of(message);
+        List<Subject> inboxes = new ArrayList<>();
+        List<String> keys = message.exchange().isEmpty() ? withoutInboxes(all, inboxes) : all;
+        permits.check(message, keys);
+        return parts.topology().findExchange(namespace, message.exchange()).thenCompose(exchange -> {
+            checkOpen(exchange);
+            Route route = route(message, keys);
+            RecentMetadata metadata = parts.router().recentMetadata();
+            if (route.queues().isEmpty() && route.delayed().isEmpty() && inboxes.isEmpty() && !metadata.isRecent()) {
+                return metadata.ensure().thenApply(ok -> copies(message, route(message, keys), inboxes));
+            }
+            return CompletableFuture.completedFuture(copies(message, route, inboxes));
+        });
+    }
+
+    private List<String> withoutInboxes(List<String> keys, List<Subject> inboxes) {
+        List<String> names = new ArrayList<>(keys.size());
+        for (String key : keys) {
+            Subject inbox = ReplyAddresses.inbox(key);
+            if (inbox != null
+                    && (ReplyAddresses.isDirect(key)
+                            || (namespace.equals(DeclaredNames.ROOT)
+                                    && parts.topology().queue(namespace, key) == null))) {
+                inboxes.add(inbox);
+            } else {
+                names.add(key);
+            }
+        }
+        return names;
+    }
+
+    private static void checkOpen(Exchange exchange) {
+        if (exchange.getInternal()) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_PERMISSION_DENIED,
+                    "cannot publish to internal exchange '" + exchange.getName()
+                            + "': publish to an exchange that it is bound to");
+        }
+    }
+
+    private Route route(Message message, List<String> keys) {
+        return parts.copies().route(namespace, message.exchange(), keys, message.headers());
+    }
+
+    private List<Copy> copies(Message message, Route route, List<Subject> inboxes) {
+        Copies.Made made = parts.copies().make(message, route);
+        List<Copy> copies = made.copies();
+        Subject subject = route.reachesSubjects() ? RecordSubjects.ofTopic(message.routingKey()) : null;
+        if (subject != null) {
+            addForSubject(subject, message, made.record(), copies);
+        }
+        inboxes.forEach(inbox -> copies.add(new Copy.Live(new LiveMessage(inbox, replyTo(message), made.record()))));
+        checkSize(made.record(), copies);
+        sender.count((int) made.record().sizeInBytes());
+        return copies;
+    }
+
+    /** A client that has not chosen the exchange of subjects itself is not refused for it. Its message then stays with the queues. */
+    private void addForSubject(Subject subject, Message message, LogRecord record, List<Copy> copies) {
+        Home home = home(subject);
+        if (!permits.allow(subject, home, ExchangeAccess.isOfSubjects(namespace, message.exchange()))) {
+            return;
+        }
+        Subject replyTo = replyTo(message);
+        String topic = home == null ? null : home.topic().getName();
+        if (home != null) {
+            copies.removeIf(copy -> copy instanceof Copy.Logged logged
+                    && logged.topic().getName().equals(topic));
+            copies.add(
+                    new Copy.Logged(home.topic(), subject, RecordSubjects.with(record, subject, replyTo), null, null));
+        }
+        copies.add(new Copy.Live(new LiveMessage(subject, replyTo, record, topic, LiveMessage.Origin.PUBLISHER)));
+    }
+
+    /** A queue gets only what its bindings match, even if a routing key happens to be its name. */
+    private @Nullable Home home(Subject subject) {
+        MetadataImage image = parts.node().state().image();
+        Home home = image.homes().of(subject);
+        boolean isQueue =
+                home != null && home.isByName() && image.groups().get(subject.toString(), DeclaredNames.GROUP) != null;
+        return isQueue ? null : home;
+    }
+
+    private static @Nullable Subject replyTo(Message message) {
+        return ReplyAddresses.inbox(message.properties().text(MessageProperty.REPLY_TO));
+    }
+
+    /** Before any queue gets the message. */
+    private void checkSize(LogRecord record, List<Copy> copies) {
+        Limits limits = parts.node().config().limits();
+        long bytes = record.sizeInBytes();
+        if (copies.isEmpty()) {
+            checkSize(bytes, limits.recordBytesMax(), null);
+        }
+        for (Copy copy : copies) {
+            if (copy instanceof Copy.Logged logged && logged.topic().getConfig().hasMaxMessageBytes()) {
+                int bytesMax =
+                        MessageLimits.of(logged.topic().getConfig(), limits).recordBytes();
+                checkSize(bytes, bytesMax, logged.topic().getName());
+            } else {
+                checkSize(bytes, limits.recordBytesMax(), null);
+            }
+        }
+    }
+
+    /** @param topic null for the limit of the node */
+    private static void checkSize(long bytes, int bytesMax, @Nullable String topic) {
+        if (bytes > bytesMax) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                    "send a smaller message, or raise "
+                            + (topic == null ? "limits.record-size" : "max_message_bytes of topic '" + topic + "'")
+                            + ": its body, properties and headers have " + bytes + " bytes, the limit is " + bytesMax);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.holdfast.node.broker;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+import io.holdfast.node.broker.BrokerSession.Published;
+
+/** What a node counts of the messages that pass its exchanges. */
+final class BrokerMetrics {
+    final Counter commits;
+    final Counter failedCommits;
+    final Counter deadLetters;
+    /** Dead letters that no queue has taken. */
+    final Counter unroutedDeadLetters;
+
+    final Counter fromSubjects;
+    final Counter lostFromSubjects;
+
+    private final Counter stored;
+    private final Counter unrouted;
+    private final Counter notStored;
+
+    BrokerMetrics(MetricRegistry registry) {
+        stored = registry.counter("holdfast.broker.stored");
+        unrouted = registry.counter("holdfast.broker.unrouted");
+        notStored = registry.counter("holdfast.broker.not.stored");
+        commits = registry.counter("holdfast.broker.commits");
+        failedCommits = registry.counter("holdfast.broker.commits.failed");
+        deadLetters = registry.counter("holdfast.broker.dead.letters");
+        unroutedDeadLetters = registry.counter("holdfast.broker.dead.letters.unrouted");
+        fromSubjects = registry.counter("holdfast.broker.from.subjects");
+        lostFromSubjects = registry.counter("holdfast.broker.from.subjects.lost");
+    }
+
+    /** Counts a message of a client. */
+    Published published(Fate fate) {
+        Counter counter = switch (fate.published) {
+            case STORED -> stored;
+            case UNROUTED -> unrouted;
+            case NOT_STORED -> notStored;
+        };
+        counter.inc();
+        return fate.published;
+    }
+}

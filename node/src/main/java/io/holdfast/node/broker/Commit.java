@@ -1,0 +1,114 @@
+package io.holdfast.node.broker;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.router.TransactionSender;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.TransactionRef;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * One commit of a channel. Logged queues take part in a transaction. It cannot schedule records, so delayed copies are stored just before its
+ * decision: a failure can then repeat them, but not lose them. What is only in memory follows the decision. One step follows the other.
+ */
+final class Commit {
+    private final BrokerParts parts;
+    private final Courier courier;
+    private final List<List<Copy>> messages;
+    private final List<HeldMessage> accepted;
+    private final Fate[] fates;
+
+    Commit(BrokerParts parts, Courier courier, List<List<Copy>> messages, List<HeldMessage> accepted) {
+        this.parts = parts;
+        this.courier = courier;
+        this.messages = messages;
+        this.accepted = accepted;
+        fates = new Fate[messages.size()];
+        Arrays.fill(fates, Fate.GONE);
+    }
+
+    /** Returns the fate of each message. The caller settles the accepted messages afterwards. */
+    CompletableFuture<List<Fate>> run() {
+        List<Copy.Logged> logged = messages.stream()
+                .flatMap(List::stream)
+                .filter(Copy.Logged.class::isInstance)
+                .map(Copy.Logged.class::cast)
+                .toList();
+        checkSize(logged);
+        // A single record is stored or not, without a transaction.
+        boolean needsTransaction = logged.size() > 1 || ChannelConsumers.hasLogged(accepted);
+        CompletableFuture<Void> decided =
+                needsTransaction ? parts.transactions().run(this::write) : storeOutside(Copy.Logged.class::isInstance);
+        return decided.thenCompose(ok -> send(copy -> !(copy instanceof Copy.Logged)))
+                .thenApply(ok -> List.of(fates));
+    }
+
+    private void checkSize(List<Copy.Logged> logged) {
+        long bytes =
+                logged.stream().mapToLong(copy -> copy.record().sizeInBytes()).sum();
+        long bytesMax = parts.node().config().limits().nodeBytesInFlightMax();
+        if (bytes > bytesMax) {
+            throw Refusal.invalid("commit more often, or raise limits.node-in-flight: the transaction has " + bytes
+                    + " bytes for all its queues, the limit is " + bytesMax);
+        }
+    }
+
+    private CompletableFuture<Void> write(TransactionRef transaction) {
+        TransactionSender sender = new TransactionSender(parts.router(), transaction);
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        for (int i = 0; i < messages.size(); i++) {
+            int message = i;
+            for (Copy copy : messages.get(i)) {
+                if (copy instanceof Copy.Logged logged && !isDelayed(copy)) {
+                    writes.add(sender.store(logged.topic(), logged.subject(), logged.record())
+                            .thenAccept(result -> written(message, result)));
+                }
+            }
+        }
+        writes.add(ChannelConsumers.acceptIn(transaction, accepted));
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
+                .thenComposeAsync(
+                        ok -> storeOutside(Commit::isDelayed), parts.node().executor());
+    }
+
+    private static boolean isDelayed(Copy copy) {
+        return copy instanceof Copy.Logged logged && logged.scheduled() != null;
+    }
+
+    private void written(int message, PublishResult result) {
+        Fate fate = Fate.of(result);
+        if (fate != Fate.STORED && fate != Fate.GONE) {
+            throw Errors.refusal(result.getError());
+        }
+        note(message, fate);
+    }
+
+    private CompletableFuture<Void> storeOutside(Predicate<Copy> which) {
+        return send(which)
+                .thenAccept(all -> all.stream().reduce(Fate.GONE, Fate::and).checkNotLost());
+    }
+
+    private CompletableFuture<List<Fate>> send(Predicate<Copy> which) {
+        Line line = new Line(parts.node().executor());
+        List<CompletableFuture<Fate>> sent = new ArrayList<>();
+        for (int i = 0; i < messages.size(); i++) {
+            int message = i;
+            List<Copy> copies = messages.get(i).stream().filter(which).toList();
+            CompletableFuture<Fate> fate = new CompletableFuture<>();
+            sent.add(fate.thenApply(known -> note(message, known)));
+            line.add(() -> courier.send(() -> CompletableFuture.completedFuture(copies), fate));
+        }
+        return GrpcFutures.all(sent);
+    }
+
+    private synchronized Fate note(int message, Fate ofCopies) {
+        fates[message] = fates[message].and(ofCopies);
+        return ofCopies;
+    }
+}

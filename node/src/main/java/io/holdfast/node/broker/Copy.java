@@ -1,0 +1,35 @@
+package io.holdfast.node.broker;
+
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.message.Message;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.Record;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** A routed message, in the form that one of its destinations takes. */
+sealed interface Copy {
+    /**
+     * For a logged queue, or for the home of a subject.
+     *
+     * @param subject null for a queue
+     * @param scheduled the same record with its due time; null if it has none
+     * @param whenFull runs if the queue refuses it for lack of room
+     */
+    record Logged(
+            TopicRow topic,
+            @Nullable Subject subject,
+            LogRecord record,
+            @Nullable Record scheduled,
+            @Nullable Runnable whenFull)
+            implements Copy {}
+
+    /** For a temporary queue. */
+    record Temporary(DeclaredQueue queue, Message message, Duration delay) implements Copy {}
+
+    /** For the subscribers of a subject, or for the consumer of a direct reply. */
+    record Live(LiveMessage message) implements Copy {}
+}

@@ -1,0 +1,159 @@
+package io.holdfast.node.broker;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.node.router.TopicSender;
+import io.holdfast.node.temporary.TemporaryQueues;
+import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the copies of one publisher's messages to their destinations. Each destination gets them in the order of the calls. Any thread. */
+final class Courier {
+    /** How long the copies of a message wait for memory of the node. */
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    final TopicSender topics;
+
+    private final TemporaryQueues temporaries;
+    private final Timer timer;
+    private volatile @Nullable CompletableFuture<Void> forTemporaries;
+    private volatile boolean usesTemporaries;
+
+    Courier(TopicSender topics, TemporaryQueues temporaries, Timer timer) {
+        this.topics = topics;
+        this.temporaries = temporaries;
+        this.timer = timer;
+    }
+
+    /**
+     * Waits for memory if necessary, since the copies of one message can exceed all that the node has.
+     *
+     * @param plan gives the copies
+     * @param fate is completed when each copy has its own, or fails like the plan
+     * @return completes when all copies are on their way. The next message must wait for that
+     */
+    CompletableFuture<Void> send(Supplier<CompletableFuture<List<Copy>>> plan, CompletableFuture<Fate> fate) {
+        return DONE.thenCompose(ok -> plan.get())
+                .thenCompose(copies -> new Sending(copies, fate, true).proceed())
+                .exceptionally(failure -> {
+                    fate.completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    /** For a publisher that cannot wait: without memory, a copy fails. The future never does. */
+    CompletableFuture<Fate> sendAtOnce(List<Copy> copies) {
+        CompletableFuture<Fate> fate = new CompletableFuture<>();
+        new Sending(copies, fate, false).proceed();
+        return fate;
+    }
+
+    /** See {@link BrokerChannel#pause}. */
+    @Nullable
+    CompletableFuture<Void> pause() {
+        CompletableFuture<Void> forTopics = topics.pause();
+        CompletableFuture<Void> behind = forTemporaries;
+        if (behind == null || behind.isDone()) {
+            return forTopics;
+        }
+        return forTopics == null ? behind : CompletableFuture.allOf(forTopics, behind);
+    }
+
+    /** Completes when the copies that are on their way have arrived, or have failed. It never fails. */
+    CompletableFuture<Void> arrived() {
+        return usesTemporaries ? CompletableFuture.allOf(topics.stored(), temporaries.synced()) : topics.stored();
+    }
+
+    private final class Sending {
+        private final List<Copy> copies;
+        private final CompletableFuture<Fate> fate;
+        private final boolean mayWait;
+        private final CompletableFuture<Void> begun = new CompletableFuture<>();
+
+        // One attempt follows the other, so these need no lock.
+        private int next;
+        private @Nullable Long untilNanos;
+
+        // Guarded by this object.
+        private int open;
+        private Fate soFar = Fate.GONE;
+
+        Sending(List<Copy> copies, CompletableFuture<Fate> fate, boolean mayWait) {
+            this.copies = copies;
+            this.fate = fate;
+            this.mayWait = mayWait;
+            open = copies.size() + 1;
+        }
+
+        CompletableFuture<Void> proceed() {
+            for (; next < copies.size(); next++) {
+                try {
+                    begin(copies.get(next));
+                } catch (Refusal refusal) {
+                    if (refusal.reason() == ErrorReason.ERROR_REASON_OVERLOADED && waits()) {
+                        timer.schedule(this::proceed, RETRY_NANOS);
+                        return begun;
+                    }
+                    ended(Fate.FAILED);
+                }
+            }
+            ended(Fate.GONE);
+            begun.complete(null);
+            return begun;
+        }
+
+        private boolean waits() {
+            if (untilNanos == null) {
+                untilNanos = timer.nanoTime() + PATIENCE_NANOS;
+            }
+            return mayWait && timer.nanoTime() - untilNanos < 0;
+        }
+
+        private void begin(Copy copy) {
+            if (copy instanceof Copy.Logged logged) {
+                store(logged);
+            } else if (copy instanceof Copy.Temporary temporary) {
+                add(temporary);
+            } else if (copy instanceof Copy.Live live) {
+                ended(topics.deliver(live.message()) ? Fate.STORED : Fate.GONE);
+            }
+        }
+
+        private void store(Copy.Logged copy) {
+            topics.store(copy.topic(), copy.subject(), copy.record(), copy.scheduled(), result -> {
+                Runnable whenFull = copy.whenFull();
+                if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
+                    whenFull.run();
+                }
+                ended(Fate.of(result));
+            });
+        }
+
+        private void add(Copy.Temporary copy) {
+            usesTemporaries = true;
+            temporaries.add(copy.queue(), copy.message(), copy.delay()).thenAccept(added -> ended(Fate.of(added)));
+            CompletableFuture<Void> behind = temporaries.pause(copy.queue());
+            if (behind != null) {
+                forTemporaries = behind;
+            }
+        }
+
+        private void ended(Fate ofCopy) {
+            Fate all;
+            synchronized (this) {
+                soFar = soFar.and(ofCopy);
+                all = --open == 0 ? soFar : null;
+            }
+            if (all != null) {
+                fate.complete(all);
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.holdfast.node.broker;
+
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ErrorReason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The publishing half of a channel. Its messages and commits take effect in the order of the calls. One thread at a time calls. */
+final class Publisher {
+    private final BrokerParts parts;
+    private final Line line;
+    private final Courier courier;
+    private final Admission admission;
+
+    Publisher(BrokerParts parts, Supplier<RequestContext> contexts, String namespace) {
+        this.parts = parts;
+        line = new Line(parts.node().executor());
+        courier = parts.newCourier(contexts);
+        admission = new Admission(parts, contexts, namespace, courier.topics);
+    }
+
+    /** Fails only if the client is at fault. */
+    CompletableFuture<Fate> publish(Message message) {
+        CompletableFuture<Fate> fate = new CompletableFuture<>();
+        line.add(() -> courier.send(() -> admission.admit(message), fate));
+        return fate.exceptionally(failure -> {
+            if (Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_UNAVAILABLE) {
+                return Fate.FAILED;
+            }
+            throw Errors.refusal(failure);
+        });
+    }
+
+    /** See {@link Commit#run}. */
+    CompletableFuture<List<Fate>> commit(List<Message> messages, List<HeldMessage> accepted) {
+        List<CompletableFuture<List<Copy>>> admitted = new ArrayList<>();
+        for (Message message : messages) {
+            CompletableFuture<Void> turn = new CompletableFuture<>();
+            CompletableFuture<List<Copy>> copies = turn.thenCompose(ok -> admission.admit(message));
+            admitted.add(copies);
+            inTurn(turn, copies);
+        }
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<List<Fate>> committed = turn.thenCompose(ok -> courier.arrived())
+                .thenCompose(ok -> GrpcFutures.all(admitted))
+                .thenCompose(copies -> new Commit(parts, courier, copies, accepted).run());
+        inTurn(turn, committed);
+        return committed;
+    }
+
+    private void inTurn(CompletableFuture<Void> turn, CompletableFuture<?> work) {
+        line.add(() -> {
+            turn.complete(null);
+            return work;
+        });
+    }
+
+    /** Later messages wait for it. */
+    void await(CompletableFuture<?> condition) {
+        line.add(() -> condition);
+    }
+
+    /** See {@link BrokerChannel#pause}. */
+    @Nullable
+    CompletableFuture<Void> pause() {
+        CompletableFuture<Void> behind = line.whenEmpty();
+        return behind == null ? courier.pause() : behind;
+    }
+
+    /** Completes when the messages so far have their results. It never fails. */
+    CompletableFuture<Void> stored() {
+        CompletableFuture<Void> behind = line.whenEmpty();
+        return behind == null ? courier.arrived() : behind.thenCompose(ok -> courier.arrived());
+    }
+}
