@@ -34,6 +34,8 @@ listen:
   kafka-port: 0
   # For clients that speak the protocol of NATS, usually 4222. 0: off.
   nats-port: 0
+  # For clients that speak AMQP 0-9-1, such as those of RabbitMQ, usually 5672. 0: off.
+  amqp-port: 0
 
 # The addresses that the node gives to clients, as host or host:port. Set them if clients reach the node through a mapped port, NAT or
 # a load balancer. Each node needs addresses of its own. Its certificate must name their hosts. Other nodes do not use them.

@@ -62,10 +62,11 @@
       <id>tests</id>
       <activation><property><name>!launcher</name></property></activation>
       <dependencies>
+        <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
-    <!-- Gives random bytes to the parser of NATS. Jazzer writes an input that fails to the folder target. -->
+    <!-- Gives random bytes to the parser of each protocol. Jazzer writes an input that fails to the folder target. -->
     <profile>
       <id>fuzz</id>
       <properties><holdfast.fuzz-seconds>60</holdfast.fuzz-seconds></properties>
@@ -84,6 +85,13 @@
               <!-- The hooks for Unsafe fail inside Netty. -->
               <arg value="--custom_hook_includes=io.holdfast.**"/>
               <arg value="-dict=${project.build.testOutputDirectory}/nats-fuzz.dict"/>
+              <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
+            </java>
+            <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
+                fork="true" failonerror="true">
+              <arg value="--target_class=io.holdfast.node.gateway.amqp.AmqpParserFuzzer"/>
+              <arg value="--instrumentation_includes=io.holdfast.**"/>
+              <arg value="--custom_hook_includes=io.holdfast.**"/>
               <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
             </java>
           </target></configuration>

@@ -34,6 +34,7 @@ resources:
 #   HOLDFAST_LISTEN_KAFKA_PORT: 9092
 #   HOLDFAST_ADVERTISE_NATS: $(POD_NAME).log.example.com:4222
 #   HOLDFAST_LISTEN_NATS_PORT: 4222
+#   HOLDFAST_LISTEN_AMQP_PORT: 5672
 settings: {}
 
 certificates:

@@ -51,6 +51,11 @@ public abstract class RunningCluster implements AutoCloseable {
     /** The setting with which nodes serve NATS clients. */
     public static final String NATS = "listen.nats-port=" + NATS_PORT;
 
+    private static final int AMQP_PORT = 5672;
+
+    /** The setting with which nodes serve clients of AMQP. */
+    public static final String AMQP = "listen.amqp-port=" + AMQP_PORT;
+
     /** Pause between two checks of a condition. It becomes longer each time, because some conditions send requests to all nodes. */
     private static final long PAUSE_MS_MIN = 5;
 
@@ -98,6 +103,11 @@ public abstract class RunningCluster implements AutoCloseable {
     /** Where NATS clients find a node that was started with {@link #NATS}. */
     public String natsAddress(int nodeId) {
         return layout.node(nodeId).host() + ":" + NATS_PORT;
+    }
+
+    /** Where clients of AMQP find a node that was started with {@link #AMQP}. */
+    public String amqpAddress(int nodeId) {
+        return layout.node(nodeId).host() + ":" + AMQP_PORT;
     }
 
     public List<String> addresses() {

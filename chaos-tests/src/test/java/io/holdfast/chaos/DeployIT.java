@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,6 +71,9 @@ class DeployIT {
         assertMaps(
                 "compose.nats.yaml",
                 config -> List.of(config.advertised().gateways().get("nats") + ":" + config.gatewayPort("nats")));
+        Iterator<Integer> amqp = List.of(5672, 5682, 5692).iterator();
+        assertMaps(
+                "compose.amqp.yaml", config -> List.of("127.0.0.1:" + amqp.next() + ":" + config.gatewayPort("amqp")));
     }
 
     private static void assertMaps(String file, Function<NodeConfig, List<String>> ports) throws Exception {

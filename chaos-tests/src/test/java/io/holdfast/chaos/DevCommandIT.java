@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.holdfast.chaos.DocumentedShell.Job;
 import io.holdfast.chaos.environment.Sandbox;
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalGateway;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -47,9 +48,14 @@ class DevCommandIT {
                 assertThat(console).asString(StandardCharsets.UTF_8).contains("console.js");
             }
             try (NatsClients nats = new NatsClients()) {
-                assertThat(nats.connect("127.0.0.1:" + LocalCluster.natsPort(port))
+                assertThat(nats.connect("127.0.0.1:" + LocalGateway.NATS.port(port))
                                 .getMaxPayload())
                         .isEqualTo(1 << 20);
+            }
+            try (AmqpClients amqp = new AmqpClients()) {
+                assertThat(amqp.connect("127.0.0.1:" + LocalGateway.AMQP.port(port))
+                                .getFrameMax())
+                        .isEqualTo(128 << 10);
             }
             assertThat(data).isNotEmptyDirectory();
             dev.process().destroy();

@@ -1,6 +1,8 @@
 package io.holdfast.chaos;
 
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalGateway;
+import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -22,7 +24,9 @@ public final class FreePort {
     /** A value for {@code --port} of {@code holdfast dev} and {@code holdfast up}, such that all ports of so many nodes are free. */
     static int findForNodes(int nodes) {
         return find(first -> IntStream.range(first, first + PORTS_PER_NODE * nodes)
-                .flatMap(port -> IntStream.of(port, LocalCluster.kafkaPort(port), LocalCluster.natsPort(port)))
+                .flatMap(port -> IntStream.concat(
+                        IntStream.of(port, LocalCluster.kafkaPort(port)),
+                        Arrays.stream(LocalGateway.values()).mapToInt(gateway -> gateway.port(port))))
                 .allMatch(LocalCluster::isFree));
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalGateway;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.storage.log.MemoryFolders;
@@ -33,8 +34,8 @@ final class DevCommand implements Callable<Integer> {
             names = "--port",
             defaultValue = "7400",
             converter = Arguments.Port.class,
-            description = "API port. The node also uses the next three ports. Those for Kafka and NATS, 9092 and 4222,"
-                    + " move with it. Default: ${DEFAULT-VALUE}.")
+            description = "API port. The node also uses the next three ports. Those for Kafka (9092), NATS (4222)"
+                    + " and AMQP (5672) move with it. Default: ${DEFAULT-VALUE}.")
     int port;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Keep the data in this folder.")
@@ -62,8 +63,10 @@ final class DevCommand implements Callable<Integer> {
                 "listen.http-port=" + (port + 2),
                 "listen.node-port=" + (port + 3),
                 "listen.kafka-port=" + ifFree(LocalCluster.kafkaPort(port), "Kafka's clients"),
-                "listen.nats-port=" + ifFree(LocalCluster.natsPort(port), "NATS clients"),
                 "cluster.initial-nodes=1@127.0.0.1:" + (port + 3)));
+        for (LocalGateway gateway : LocalGateway.values()) {
+            flags.add(gateway.setting().key() + "=" + ifFree(gateway.port(port), gateway.clients()));
+        }
         flags.addAll(settings);
         long started = System.nanoTime();
         Node node = start(flags, data);
@@ -84,7 +87,7 @@ final class DevCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** 0 if another program, maybe a Kafka or a nats-server, has the port. */
+    /** 0 if another program, maybe another broker, has the port. */
     private static int ifFree(int wanted, String clients) {
         if (wanted == 0 || LocalCluster.isFree(wanted)) {
             return wanted;

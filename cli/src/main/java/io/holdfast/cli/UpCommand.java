@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalGateway;
 import io.holdfast.cli.local.LocalNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,7 +82,9 @@ final class UpCommand implements Callable<Integer> {
         }
         Output.line("console: " + cluster.node(1).httpUrl());
         Output.line("Kafka's clients: " + cluster.node(1).kafkaAddress());
-        printNatsAddress(cluster);
+        for (LocalGateway gateway : LocalGateway.values()) {
+            printAddress(cluster, gateway);
+        }
         Path administrator = cluster.security().administrator();
         if (administrator != null) {
             Output.line("connect as its administrator: export HOLDFAST_CERTIFICATES=" + administrator);
@@ -90,12 +93,12 @@ final class UpCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** A node has no port for NATS if another program had it. */
-    private static void printNatsAddress(LocalCluster cluster) throws IOException {
+    /** A node has no port for a gateway if another program had it. */
+    private static void printAddress(LocalCluster cluster, LocalGateway gateway) throws IOException {
         for (LocalNode node : cluster.nodes()) {
-            String address = node.natsAddress();
+            String address = node.gatewayAddress(gateway);
             if (!address.isEmpty()) {
-                Output.line("NATS clients: " + address);
+                Output.line(gateway.clients() + ": " + address);
                 return;
             }
         }

@@ -17,6 +17,7 @@ import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.RunningGateways;
+import io.holdfast.node.gateway.amqp.AmqpGateway;
 import io.holdfast.node.gateway.kafka.KafkaGateway;
 import io.holdfast.node.gateway.nats.NatsGateway;
 import io.holdfast.node.live.LiveBus;
@@ -50,7 +51,8 @@ final class NodeServices {
     /** The protocols with ports of their own. HTTP is not among them: it answers health checks before the node has a cluster. */
     static final List<Gateway.Registration> GATEWAYS = List.of(
             new Gateway.Registration(Setting.LISTEN_KAFKA_PORT, KafkaGateway::new),
-            new Gateway.Registration(Setting.LISTEN_NATS_PORT, NatsGateway::new));
+            new Gateway.Registration(Setting.LISTEN_NATS_PORT, NatsGateway::new),
+            new Gateway.Registration(Setting.LISTEN_AMQP_PORT, AmqpGateway::new));
 
     private final LogServices log;
     private final Router router;

@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * A cluster of one node in this JVM, with the code of a real one: records go through Raft to files, which are deleted when the node is
- * closed. It serves gRPC, HTTP, Kafka and NATS on free ports of the loopback address. Thread-safe.
+ * closed. It serves all its protocols on free ports of the loopback address. Thread-safe.
  *
  * <pre>{@code
  * try (EmbeddedNode node = EmbeddedNode.start(); HoldfastClient client = node.connect()) { ... }
@@ -115,6 +115,11 @@ public final class EmbeddedNode implements AutoCloseable {
     /** The URL for NATS clients. Fails if the settings have turned the port off. */
     public String natsUrl() {
         return "nats://" + gatewayAddress("nats");
+    }
+
+    /** The URL for clients of AMQP 0-9-1, such as those of RabbitMQ. Fails if the settings have turned the port off. */
+    public String amqpUrl() {
+        return "amqp://" + gatewayAddress("amqp");
     }
 
     /**

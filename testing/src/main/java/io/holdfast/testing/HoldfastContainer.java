@@ -16,6 +16,7 @@ import org.testcontainers.utility.DockerImageName;
 public final class HoldfastContainer extends GenericContainer<HoldfastContainer> {
     private static final String LOCAL = "localhost";
     private static final int HTTP_PORT = 7402;
+    private static final int AMQP_PORT = 5672;
     private static final Duration START = Duration.ofMinutes(2);
 
     private final int port;
@@ -57,6 +58,12 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
         return withEnv("HOLDFAST_LISTEN_NATS_PORT", Integer.toString(natsPort));
     }
 
+    /** Also serves clients of AMQP 0-9-1, at {@link #amqpUrl}. It is not the default, because older images refuse the setting. */
+    public HoldfastContainer withAmqp() {
+        addExposedPort(AMQP_PORT);
+        return withEnv("HOLDFAST_LISTEN_AMQP_PORT", Integer.toString(AMQP_PORT));
+    }
+
     /** Docker's ports are on another host if its engine is remote, or if the tests run in a container themselves. */
     @Override
     protected void configure() {
@@ -86,6 +93,14 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
             throw new IllegalStateException("call withNats() before the container starts");
         }
         return "nats://" + host + ":" + natsPort;
+    }
+
+    /** The URL for clients of AMQP 0-9-1. The container must run. Fails without {@link #withAmqp}. */
+    public String amqpUrl() {
+        if (!getExposedPorts().contains(AMQP_PORT)) {
+            throw new IllegalStateException("call withAmqp() before the container starts");
+        }
+        return "amqp://" + host + ":" + getMappedPort(AMQP_PORT);
     }
 
     /** The URL of the HTTP API and of the console, without a path. The container must run. */

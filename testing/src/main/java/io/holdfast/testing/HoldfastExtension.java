@@ -87,6 +87,11 @@ public final class HoldfastExtension implements BeforeAllCallback, AfterAllCallb
         return running(node).natsUrl();
     }
 
+    /** The URL for clients of AMQP 0-9-1, such as those of RabbitMQ. */
+    public String amqpUrl() {
+        return running(node).amqpUrl();
+    }
+
     /** The URL of the HTTP API and of the console, without a path. */
     public String httpUrl() {
         return running(node).httpUrl();

@@ -3,6 +3,9 @@ package io.holdfast.chaos.awkward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Delivery;
+import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.awkward.AdminDoor.Committed;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,6 +122,28 @@ class AwkwardDataIT {
                         .isEqualTo(content.value() == null ? "" : content.value());
             }
             assertThat(subscriber.getStatistics().getReconnects()).isZero();
+        }
+    }
+
+    /** The topic of a queue takes any record. AMQP shows its value, and no key or header breaks its client. */
+    @Test
+    void shouldShowEachValueToAnAmqpConsumer() throws Exception {
+        List<Content> written = awkward.records(RECORDS, time -> true);
+        try (AmqpClients amqp = new AmqpClients();
+                JavaDoor door = new JavaDoor(node)) {
+            Channel channel = amqp.connect(node.gatewayAddress("amqp")).createChannel();
+            String queue = channel.queueDeclare("awkward-queue", true, false, false, null)
+                    .getQueue();
+
+            door.write(queue, written);
+
+            BlockingQueue<Delivery> deliveries = AmqpClients.consume(channel, queue, true);
+            for (Content content : written) {
+                assertThat(Content.hex(AmqpClients.next(deliveries).getBody()))
+                        .as("seed %d", SEED)
+                        .isEqualTo(content.value() == null ? "" : content.value());
+            }
+            channel.queueDelete(queue);
         }
     }
 

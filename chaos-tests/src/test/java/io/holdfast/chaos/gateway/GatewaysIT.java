@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.google.common.net.HostAndPort;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.DefaultSaslConfig;
+import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
@@ -61,7 +64,8 @@ class GatewaysIT {
     @BeforeAll
     static void start() throws IOException {
         audit = new AuditLines();
-        cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.KAFKA, RunningCluster.NATS));
+        cluster = EmbeddedCluster.startSecured(
+                1, List.of(RunningCluster.KAFKA, RunningCluster.NATS, RunningCluster.AMQP));
         client = cluster.connect();
         client.security().createUser(Login.ADMINISTRATOR, Login.PASSWORD, List.of("administrator"));
         for (Protocol protocol : Protocol.values()) {
@@ -469,6 +473,61 @@ class GatewaysIT {
             assertThat(answerToNatsLogin(login, credentials + '"' + Login.PASSWORD + '"'))
                     .isEqualTo("-ERR 'maximum connections exceeded'");
         }
+    }
+
+    @Test
+    void shouldCheckAndAuditTheQueuesOfAmqpClients() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        Login login = newUser(scene);
+        client.security().grant(List.of(new Permission(login.user(), Action.PUBLISH, ResourceType.TOPIC, scene.name)));
+        try (AmqpClients amqp = new AmqpClients()) {
+            Channel administrator = channel(amqp, login, Login.ADMINISTRATOR, Login.PASSWORD);
+            administrator.queueDeclare(scene.name, true, false, false, null);
+            String key = client.security()
+                    .createApiKey(login.user(), "for a test", null)
+                    .secret();
+            Channel user = channel(amqp, login, "", key);
+            audit.take(login.user());
+
+            user.confirmSelect();
+            user.basicPublish("", scene.name, null, "permitted".getBytes(UTF_8));
+            user.waitForConfirmsOrDie(RunningCluster.PATIENCE.toMillis());
+
+            assertThat(AmqpClients.errorOf(() -> user.basicGet(scene.name, true)))
+                    .startsWith("403 ACCESS_REFUSED");
+            assertThat(audit.take(login.user())).singleElement().asString().contains(" refused ");
+            assertThat(administrator.basicGet(scene.name, true).getBody())
+                    .asString(UTF_8)
+                    .isEqualTo("permitted");
+            administrator.queueDelete(scene.name);
+        }
+    }
+
+    @Test
+    void shouldRefuseAmqpClientsWithoutCredentialsOrAboveTheLimitOfConnections() throws Exception {
+        Login login = newUser(scene(Protocol.GRPC));
+        client.security().updateUser(login.user(), user -> user.connections(1));
+        try (AmqpClients amqp = new AmqpClients()) {
+            assertThat(AmqpClients.errorOf(() -> channel(amqp, login, "guest", "guest")))
+                    .contains("ACCESS_REFUSED - Login was refused using authentication mechanism PLAIN");
+            assertThat(AmqpClients.errorOf(() -> amqp.connect(cluster.amqpAddress(Login.NODE), factory -> {
+                        factory.useSslProtocol(login.tls());
+                        factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
+                    })))
+                    .contains("ACCESS_REFUSED - Login was refused using authentication mechanism EXTERNAL");
+            channel(amqp, login, login.user(), Login.PASSWORD);
+            assertThat(AmqpClients.errorOf(() -> channel(amqp, login, login.user(), Login.PASSWORD)))
+                    .startsWith("530 NOT_ALLOWED");
+        }
+    }
+
+    private static Channel channel(AmqpClients amqp, Login login, String user, String password) throws Exception {
+        return amqp.connect(cluster.amqpAddress(Login.NODE), factory -> {
+                    factory.useSslProtocol(login.tls());
+                    factory.setUsername(user);
+                    factory.setPassword(password);
+                })
+                .createChannel();
     }
 
     /** Without jnats, which waits for its whole timeout after a refusal. */

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class LocalCluster {
     public static final String PORTS_FILE = "cluster.properties";
     private static final int KAFKA_AFTER_API = 1_692;
-    private static final int NATS_BEFORE_API = 3_178;
-    private static final int UNPRIVILEGED_PORT_MIN = 1_024;
     private static final int PORT_MAX = 65_535;
     private static final String CERTIFICATES = "certificates";
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
@@ -44,12 +42,6 @@ public final class LocalCluster {
     public static int kafkaPort(int apiPort) {
         int port = apiPort + KAFKA_AFTER_API;
         return port > PORT_MAX ? 0 : port;
-    }
-
-    /** The port for NATS clients beside an API port: 4222, where they look first, for 7400. 0 if there is no such port. */
-    public static int natsPort(int apiPort) {
-        int port = apiPort - NATS_BEFORE_API;
-        return port < UNPRIVILEGED_PORT_MIN ? 0 : port;
     }
 
     /** Whether a node could listen on this port of the loopback address. */

@@ -2,6 +2,7 @@ package io.holdfast.cli.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.node.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ public final class LocalNode {
     public static final String NEW_CLUSTER_PROPERTY = "holdfast.new-cluster";
 
     private static final String PID_FILE = "node.pid";
-    private static final String NATS_FILE = "nats.address";
     private static final String CONFIG_FILE = "holdfast.yaml";
 
     private final int id;
@@ -94,9 +94,9 @@ public final class LocalNode {
         return ports.kafka() == 0 ? "" : ports.host() + ":" + ports.kafka();
     }
 
-    /** host:port that {@link #start} has last chosen for NATS clients; empty if it has chosen none. */
-    public String natsAddress() throws IOException {
-        Path file = folder.resolve(NATS_FILE);
+    /** host:port that {@link #start} has last chosen for the clients of a gateway; empty if it has chosen none. */
+    public String gatewayAddress(LocalGateway gateway) throws IOException {
+        Path file = addressFile(gateway);
         return Files.exists(file) ? Files.readString(file, UTF_8) : "";
     }
 
@@ -160,7 +160,9 @@ public final class LocalNode {
         command.add(classPath);
         command.add("io.holdfast.cli.Main");
         command.addAll(List.of("server", "--config", folder.resolve(CONFIG_FILE).toString()));
-        command.addAll(chooseNatsPort());
+        for (LocalGateway gateway : LocalGateway.values()) {
+            command.addAll(choosePort(gateway));
+        }
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         Process process = builder.redirectErrorStream(true)
@@ -171,20 +173,24 @@ public final class LocalNode {
         Files.writeString(folder.resolve(PID_FILE), Long.toString(process.pid()));
     }
 
-    /** Returns the flags for it. The port is not in the configuration, because a nats-server may have it at the next start. */
-    private List<String> chooseNatsPort() throws IOException {
-        int port = ports.nats();
-        Files.deleteIfExists(folder.resolve(NATS_FILE));
-        if (port == 0 || hasOwnNatsPort() || !LocalCluster.isFree(port)) {
+    /** Returns the flags for it. The port is not in the configuration, because another broker may have it at the next start. */
+    private List<String> choosePort(LocalGateway gateway) throws IOException {
+        int port = ports.of(gateway);
+        Files.deleteIfExists(addressFile(gateway));
+        if (port == 0 || hasOwn(gateway.setting()) || !LocalCluster.isFree(port)) {
             return List.of();
         }
-        Files.writeString(folder.resolve(NATS_FILE), ports.host() + ":" + port);
-        return List.of("--set", "listen.nats-port=" + port);
+        Files.writeString(addressFile(gateway), ports.host() + ":" + port);
+        return List.of("--set", gateway.setting().key() + "=" + port);
     }
 
-    private boolean hasOwnNatsPort() throws IOException {
-        return System.getenv("HOLDFAST_LISTEN_NATS_PORT") != null
-                || Files.readString(folder.resolve(CONFIG_FILE), UTF_8).contains("nats-port");
+    private Path addressFile(LocalGateway gateway) {
+        return folder.resolve(gateway.setting().gateway() + ".address");
+    }
+
+    private boolean hasOwn(Setting port) throws IOException {
+        return System.getenv(port.environmentName()) != null
+                || Files.readString(folder.resolve(CONFIG_FILE), UTF_8).contains(port.gateway() + "-port");
     }
 
     private Optional<ProcessHandle> process() {

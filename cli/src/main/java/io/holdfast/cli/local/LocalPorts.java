@@ -38,8 +38,8 @@ record LocalPorts(String host, int api, int raft, int http, int node, int kafka)
     }
 
     /** Only nodes with {@link #fixed} ports serve other protocols; 0 for the others. */
-    int nats() {
-        return kafka == 0 ? 0 : LocalCluster.natsPort(api);
+    int of(LocalGateway gateway) {
+        return kafka == 0 ? 0 : gateway.port(api);
     }
 
     String text() {

@@ -21,6 +21,7 @@ public enum Setting {
     LISTEN_NODE_PORT("listen.node-port", "7403"),
     LISTEN_KAFKA_PORT("listen.kafka-port", "0"),
     LISTEN_NATS_PORT("listen.nats-port", "0"),
+    LISTEN_AMQP_PORT("listen.amqp-port", "0"),
     ADVERTISE_API("advertise.api", ""),
     ADVERTISE_KAFKA("advertise.kafka", ""),
     ADVERTISE_NATS("advertise.nats", ""),

@@ -1,0 +1,38 @@
+package io.holdfast.cli.local;
+
+import io.holdfast.node.config.Setting;
+
+/** The protocols whose ports a local node chooses at each start, because another broker on this machine may have them. */
+public enum LocalGateway {
+    NATS(Setting.LISTEN_NATS_PORT, 4222, "NATS clients"),
+    AMQP(Setting.LISTEN_AMQP_PORT, 5672, "AMQP clients");
+
+    private static final int USUAL_API_PORT = 7400;
+    private static final int UNPRIVILEGED_PORT_MIN = 1_024;
+    private static final int PORT_MAX = 65_535;
+
+    private final Setting setting;
+    private final int usualPort;
+    private final String clients;
+
+    LocalGateway(Setting setting, int usualPort, String clients) {
+        this.setting = setting;
+        this.usualPort = usualPort;
+        this.clients = clients;
+    }
+
+    public Setting setting() {
+        return setting;
+    }
+
+    /** Such as "NATS clients". */
+    public String clients() {
+        return clients;
+    }
+
+    /** Its port beside an API port: the usual one for 7400. 0 if there is no such port. */
+    public int port(int apiPort) {
+        int port = apiPort - USUAL_API_PORT + usualPort;
+        return port < UNPRIVILEGED_PORT_MIN || port > PORT_MAX ? 0 : port;
+    }
+}

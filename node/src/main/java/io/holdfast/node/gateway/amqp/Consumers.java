@@ -1,0 +1,204 @@
+package io.holdfast.node.gateway.amqp;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.broker.BrokerChannel;
+import io.holdfast.node.gateway.amqp.AmqpErrors.Named;
+import io.holdfast.node.message.Arguments;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.Credit;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The consumers of one channel, and their prefetch. On the event loop. */
+final class Consumers {
+    static final int COUNT_MAX = 10_000;
+
+    private final int number;
+    private final Peer peer;
+    private final BrokerChannel broker;
+    private final Deliveries deliveries;
+    private final Consumer<AmqpError> fail;
+    private final Map<String, Subscription> byTag = new HashMap<>();
+    private final Credit ofChannel = new Credit(Credit.UNLIMITED);
+    /** For each new consumer. */
+    private int prefetch = Credit.UNLIMITED;
+
+    Consumers(int number, Peer peer, BrokerChannel broker, Deliveries deliveries, Consumer<AmqpError> fail) {
+        this.number = number;
+        this.peer = peer;
+        this.broker = broker;
+        this.deliveries = deliveries;
+        this.fail = fail;
+    }
+
+    void limit(Fields.Qos qos) {
+        if (qos.prefetchBytes() != 0) {
+            throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "prefetch_size!=0 (" + qos.prefetchBytes() + ")");
+        }
+        int messages = qos.prefetch() == 0 ? Credit.UNLIMITED : qos.prefetch();
+        peer.outbox().send(number, AmqpMethod.BASIC_QOS_OK);
+        if (qos.isGlobal()) {
+            ofChannel.limit(messages);
+            return;
+        }
+        prefetch = messages;
+        if (peer.client().changesPrefetch()) {
+            byTag.values().forEach(running -> running.credit.limit(messages));
+        }
+    }
+
+    CompletableFuture<?> start(String queue, Fields.Consume consume) {
+        String tag = consume.tag().isEmpty() ? "amq.ctag-" + UUID.randomUUID() : consume.tag();
+        if (byTag.containsKey(tag)) {
+            throw new AmqpError(ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
+        }
+        if (byTag.size() == COUNT_MAX) {
+            throw new AmqpError(ReplyCode.NOT_ALLOWED, "reached maximum (" + COUNT_MAX + ") of consumers per channel");
+        }
+        if (queue.equals(BrokerChannel.DIRECT_REPLY) && !consume.noAck()) {
+            throw AmqpError.precondition("reply consumer cannot acknowledge");
+        }
+        Subscription subscription = new Subscription(tag, consume);
+        List<Credit> credits = consume.noAck() ? List.of() : List.of(subscription.credit, ofChannel);
+        ConsumerTerms terms = new ConsumerTerms(tag, consume.isExclusive(), priority(queue, consume), credits);
+        byTag.put(tag, subscription);
+        peer.metrics().consumers().inc();
+        return AmqpErrors.about(Named.queue(peer, queue), broker.consume(queue, terms, subscription))
+                .thenAcceptAsync(subscription::started, peer);
+    }
+
+    private static int priority(String queue, Fields.Consume consume) {
+        Arguments arguments = new Arguments("a consumer of queue '" + queue + "'", consume.arguments());
+        Long priority = arguments.integer("x-priority", Integer.MIN_VALUE, Integer.MAX_VALUE);
+        arguments.flag("x-cancel-on-ha-failover"); // it concerns mirrored queues, which do not exist
+        arguments.refuseOthers();
+        return priority == null ? 0 : priority.intValue();
+    }
+
+    /** An unknown tag is no error. */
+    CompletableFuture<?> cancel(Fields.Cancel cancel) {
+        Subscription subscription = byTag.get(cancel.tag());
+        CompletableFuture<Void> ended =
+                subscription == null ? CompletableFuture.completedFuture(null) : subscription.cancel();
+        return ended.thenRunAsync(
+                () -> {
+                    if (subscription != null) {
+                        subscription.end();
+                    }
+                    if (!cancel.noWait()) {
+                        send(AmqpMethod.BASIC_CANCEL_OK, cancel.tag());
+                    }
+                },
+                peer);
+    }
+
+    private void send(AmqpMethod method, String tag) {
+        peer.outbox().send(Outbox.method(number, method).shortText(tag));
+    }
+
+    /** Sends no further message. The broker gets them back when its channel closes. */
+    void stop() {
+        List.copyOf(byTag.values()).forEach(Subscription::end);
+    }
+
+    /** One consumer. The broker calls it from any thread. */
+    private final class Subscription implements MessageReceiver {
+        final Credit credit = new Credit(prefetch);
+
+        private final String tag;
+        private final boolean noAck;
+        private boolean isAnnounced;
+        private boolean isCancelling;
+        private @Nullable QueueConsumer running;
+        private boolean hasEnded;
+
+        Subscription(String tag, Fields.Consume consume) {
+            this.tag = tag;
+            this.noAck = consume.noAck();
+            this.isAnnounced = consume.noWait();
+        }
+
+        void started(QueueConsumer consumer) {
+            running = consumer;
+            announce();
+        }
+
+        /** The first messages can come before the broker's answer, but the client must get them after it. */
+        private void announce() {
+            if (!isAnnounced && !hasEnded) {
+                isAnnounced = true;
+                send(AmqpMethod.BASIC_CONSUME_OK, tag);
+            }
+        }
+
+        /** After the end, the future never completes, so the broker sends nothing more. */
+        @Override
+        public CompletableFuture<?> receive(List<HeldMessage> messages) {
+            CompletableFuture<Void> next = new CompletableFuture<>();
+            peer.execute(() -> deliver(messages, next));
+            return next;
+        }
+
+        private void deliver(List<HeldMessage> messages, CompletableFuture<Void> next) {
+            if (hasEnded) {
+                return;
+            }
+            try {
+                announce();
+                deliveries.deliver(tag, messages, noAck);
+                peer.outbox().whenRoom().thenRun(() -> next.complete(null));
+            } catch (RuntimeException e) {
+                fail.accept(AmqpErrors.of(e, AmqpMethod.BASIC_DELIVER));
+            }
+        }
+
+        @Override
+        public void ended(Refusal cause) {
+            peer.execute(() -> {
+                if (!hasEnded) {
+                    announce();
+                    end();
+                    report(cause);
+                }
+            });
+        }
+
+        private void report(Refusal cause) {
+            switch (cause.reason()) {
+                case ERROR_REASON_LEASE_TOTAL_REACHED ->
+                    fail.accept(AmqpError.precondition(
+                            "delivery acknowledgement on channel " + number + " timed out: " + cause.message()));
+                case ERROR_REASON_QUEUE_NOT_FOUND -> {
+                    if (peer.client().wantsCancelNotices() && !isCancelling) {
+                        peer.outbox()
+                                .send(Outbox.method(number, AmqpMethod.BASIC_CANCEL)
+                                        .shortText(tag)
+                                        .flag(true));
+                    }
+                }
+                default -> fail.accept(AmqpErrors.of(cause, AmqpMethod.BASIC_CONSUME));
+            }
+        }
+
+        CompletableFuture<Void> cancel() {
+            isCancelling = true;
+            return running == null ? CompletableFuture.completedFuture(null) : running.cancel();
+        }
+
+        void end() {
+            if (!hasEnded) {
+                hasEnded = true;
+                byTag.remove(tag);
+                peer.metrics().consumers().dec();
+            }
+        }
+    }
+}
