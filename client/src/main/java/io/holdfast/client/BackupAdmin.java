@@ -9,6 +9,7 @@ import io.holdfast.client.grpc.TopicMessages;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.CreateTopicRequest;
+import io.holdfast.v1.DeclareQueueRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
@@ -170,6 +171,16 @@ public final class BackupAdmin {
         if (sought.hasError()) {
             throw GrpcErrors.of(sought.getError());
         }
+    }
+
+    /**
+     * Declares a queue whose topic and group are restored already. They keep their settings, records and position.
+     *
+     * @param ownsTopic of the queue that it replaces
+     */
+    public DeclaredQueue restoreQueue(QueueDeclaration queue, boolean ownsTopic) {
+        return new ExchangeAdmin(calls)
+                .declare(DeclareQueueRequest.newBuilder().setAdopt(true).setOwnTopic(ownsTopic), queue);
     }
 
     /**

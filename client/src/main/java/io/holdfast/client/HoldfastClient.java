@@ -95,6 +95,11 @@ public final class HoldfastClient implements AutoCloseable {
         return new ConsumerGroupAdmin(calls);
     }
 
+    /** Manages the exchanges, declared queues and bindings of AMQP and STOMP, and publishes to exchanges. */
+    public ExchangeAdmin exchanges() {
+        return new ExchangeAdmin(calls);
+    }
+
     /** Lists and cancels scheduled records. */
     public ScheduleAdmin schedules() {
         return new ScheduleAdmin(calls);

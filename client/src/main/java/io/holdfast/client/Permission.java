@@ -33,6 +33,8 @@ public record Permission(String grantee, Action action, ResourceType type, Strin
         /** The cluster itself. It has no name. */
         CLUSTER,
         /** Subjects: PUBLISH to them, subscribe to them (CONSUME), or list them in a topic (CREATE). */
-        SUBJECT
+        SUBJECT,
+        /** Exchanges, as {@code /NAME} or {@code NAMESPACE/NAME}: PUBLISH to them, or bind queues to them (CONSUME). */
+        EXCHANGE
     }
 }
