@@ -12,8 +12,8 @@ import io.holdfast.node.config.YamlFile;
 import io.holdfast.text.Printable;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,19 +28,29 @@ import org.jspecify.annotations.Nullable;
  *       billing: {order: keyed, lease: 1m}
  * consumer-groups:
  *   analytics: {session-timeout: 20s}
+ * namespaces:
+ *   /: ...
  * </pre>
  *
  * @param topics settings by name
  * @param queueGroups settings by name, by topic
  * @param consumerGroups settings by name
+ * @param declarations see {@link DeclarationText}
  */
 record ClusterFile(
         Map<String, ObjectNode> topics,
         Map<String, Map<String, ObjectNode>> queueGroups,
-        Map<String, ObjectNode> consumerGroups) {
+        Map<String, ObjectNode> consumerGroups,
+        Declarations declarations) {
     private static final String TOPICS = "topics";
     private static final String QUEUE_GROUPS = "queue-groups";
     private static final String CONSUMER_GROUPS = "consumer-groups";
+    private static final String NAMESPACES = "namespaces";
+
+    /** A file without topics and groups. */
+    static ClusterFile of(Declarations declarations) {
+        return new ClusterFile(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>(), declarations);
+    }
 
     private static YAMLMapper mapper() {
         return new YAMLMapper(YAMLFactory.builder()
@@ -57,12 +67,14 @@ record ClusterFile(
 
         @Override
         public boolean needToQuoteName(String name) {
-            return super.needToQuoteName(name) || !Printable.of(name).equals(name);
+            return super.needToQuoteName(name) || name.equals("<<") || !Printable.of(name).equals(name);
         }
 
         @Override
         public boolean needToQuoteValue(String value) {
-            return super.needToQuoteValue(value) || !Printable.of(value).equals(value);
+            return super.needToQuoteValue(value)
+                    || !Printable.of(value).equals(value)
+                    || !(ArgumentText.plain(value) instanceof String);
         }
     }
 
@@ -73,7 +85,7 @@ record ClusterFile(
      * @throws ConfigException if the text is not YAML, has unknown sections, or describes a topic or group twice
      */
     static ClusterFile parse(String yaml, String name) {
-        ClusterFile file = new ClusterFile(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
+        ClusterFile file = of(Declarations.none());
         YamlFile.documents(yaml, name).forEach(document -> file.add(document, name));
         file.topics.forEach((topic, settings) -> file.queueGroups.put(
                 topic, named(settings.remove(QUEUE_GROUPS), name + ": " + topic + ": " + QUEUE_GROUPS)));
@@ -81,15 +93,16 @@ record ClusterFile(
     }
 
     private void add(ObjectNode sections, String name) {
-        Set<String> known = Set.of(TOPICS, CONSUMER_GROUPS);
+        List<String> known = List.of(TOPICS, CONSUMER_GROUPS, NAMESPACES);
         sections.fieldNames().forEachRemaining(section -> {
             if (!known.contains(section)) {
                 throw new ConfigException(
-                        name + ": there is no section '" + section + "'; there are " + TOPICS + ", " + CONSUMER_GROUPS);
+                        name + ": there is no section '" + section + "'; there are " + String.join(", ", known));
             }
         });
         addOnce(topics, sections.get(TOPICS), name + ": " + TOPICS);
         addOnce(consumerGroups, sections.get(CONSUMER_GROUPS), name + ": " + CONSUMER_GROUPS);
+        DeclarationText.read(sections.path(NAMESPACES), name + ": " + NAMESPACES, declarations);
     }
 
     private static void addOnce(Map<String, ObjectNode> all, @Nullable JsonNode section, String where) {
@@ -134,6 +147,9 @@ record ClusterFile(
         });
         root.put(TOPICS, withGroups);
         root.put(CONSUMER_GROUPS, consumerGroups);
+        if (!declarations.isEmpty()) {
+            root.put(NAMESPACES, DeclarationText.json(declarations));
+        }
         return mapper().writeValueAsString(root);
     }
 }

@@ -72,6 +72,11 @@ final class DeclaredChanges {
                 .forEach(
                         (topic, groups) -> groups.forEach((name, settings) -> found.queueGroup(topic, name, settings)));
         file.consumerGroups().forEach(found::consumerGroup);
+        if (!file.declarations().isEmpty()) {
+            DeclarationChanges declarations = DeclarationChanges.between(client.exchanges(), file.declarations());
+            found.changes.addAll(declarations.changes());
+            found.unchanged += declarations.unchanged();
+        }
         return found;
     }
 

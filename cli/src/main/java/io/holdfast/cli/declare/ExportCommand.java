@@ -6,6 +6,8 @@ import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.ConsumerGroup;
+import io.holdfast.client.DeclaredQueue;
+import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.Topic;
@@ -15,16 +17,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints the topics and groups of a cluster. */
+/** Prints the topics, groups and declarations of a cluster. */
 @Command(
         name = "export",
         mixinStandardHelpOptions = true,
         description = {
             "Prints the topics and groups of a cluster, with their settings, as YAML for holdfast apply.",
+            "Also prints namespaces, exchanges, bindings, and the declared queues that are not temporary. Such a queue"
+                    + " stands for its group, and for its topic if no other group uses that.",
             "Leaves out dead-letter topics, because queue groups create them. To copy records and positions:"
                     + " holdfast backup"
         })
@@ -56,13 +61,25 @@ public final class ExportCommand implements Callable<Integer> {
         Set<String> deadLetters = new HashSet<>();
         groups.forEach(group ->
                 deadLetters.add(client.deadLetters(group.topic(), group.name()).topicName()));
-        ClusterFile file = new ClusterFile(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
+        ExchangeAdmin exchanges = client.exchanges();
+        boolean hasExchanges = exchanges.isAvailable();
+        List<DeclaredQueue> queues = hasExchanges ? exchanges.queues(ExchangeAdmin.ALL_NAMESPACES) : List.of();
+        ClusterFile file = ClusterFile.of(
+                hasExchanges ? Declarations.of(exchanges, queues).lasting() : Declarations.none());
+        Set<String> declared = new HashSet<>();
+        queues.forEach(queue -> declared.add(queue.topic() + "/" + queue.group()));
+        List<QueueGroup> others = groups.stream()
+                .filter(group -> !declared.contains(group.topic() + "/" + group.name()))
+                .toList();
+        Set<@Nullable String> ofQueues = new HashSet<>();
+        queues.stream().filter(DeclaredQueue::ownsTopic).forEach(queue -> ofQueues.add(queue.topic()));
+        others.forEach(group -> ofQueues.remove(group.topic()));
         for (Topic topic : client.topics().list()) {
-            if (!topic.deadLetters() && !deadLetters.contains(topic.name())) {
+            if (!topic.deadLetters() && !deadLetters.contains(topic.name()) && !ofQueues.contains(topic.name())) {
                 file.topics().put(topic.name(), settings(topic.config()));
             }
         }
-        for (QueueGroup group : groups) {
+        for (QueueGroup group : others) {
             if (!file.topics().containsKey(group.topic())) {
                 Output.error("left out queue group " + group.name() + ", because its topic " + group.topic()
                         + " is left out");

@@ -3,12 +3,21 @@ package io.holdfast.cli.declare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Binding;
+import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.text.Printable;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterFileTest {
     @Test
@@ -49,6 +58,38 @@ class ClusterFileTest {
         ClusterFile file = ClusterFile.parse("consumer-groups: {'010': , 'null': , 'no': , '*a': }", "f");
 
         assertThat(ClusterFile.parse(file.toYaml(), "f")).isEqualTo(file);
+    }
+
+    @Test
+    void shouldKeepTheTypesOfArguments() throws IOException {
+        Map<String, Object> arguments = new HashMap<>();
+        List<Object> values = Arrays.asList(
+                5, "5", -1.5e-9, "-1.5E-9", true, "true", null, "null", "", " a ", "#", "010", 1.5f, Double.NaN,
+                new BigDecimal("1.50"), Instant.ofEpochSecond(7), new byte[] {0, -1}, List.of(1, List.of("2")),
+                Map.of("$bytes", "no Base64"), Map.of("<<", 1));
+        values.forEach(value -> arguments.put("v" + arguments.size(), value));
+        ClusterFile file = ClusterFile.of(Declarations.none());
+        file.declarations().add(Binding.toQueue("1", "no", "*.#").withArguments(arguments));
+        file.declarations().add(QueueDeclaration.of("<<").withArguments(Map.of("x-dead-letter-routing-key", "7")));
+
+        assertThat(ClusterFile.parse(file.toYaml(), "f")).isEqualTo(file);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            exchanges: {e: }                              | /: exchanges: e: type is missing
+            exchanges: {e: {type: ring}}                  | write direct, fanout, topic or headers
+            queues: {q: {x-message-ttl: 5}}               | there is no setting 'x-message-ttl'; there are durable
+            queues: {q: {durable: perhaps}}               | /: queues: q: durable:
+            queues: {q: {arguments: [a]}}                 | expected arguments of the form NAME: VALUE
+            queues: {q: {arguments: {t: {$time: noon}}}}  | 'noon' is no value of the type $time
+            bindings: {source: e}                         | bindings: expected a list
+            bindings: [{source: e}]                       | entry 1: name its destination
+            bindings: [{source: e, queue: q, key: }]      | put the key in quotes
+            """)
+    void shouldNameAWrongDeclaration(String sections, String message) {
+        assertThatThrownBy(() -> ClusterFile.parse("namespaces: {/: {" + sections + "}}", "f"))
+                .hasMessageContaining(message);
     }
 
     private static TopicConfig config(String settings) {

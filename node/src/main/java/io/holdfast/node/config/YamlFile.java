@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,6 +56,15 @@ public final class YamlFile {
     private final String name;
     private final Map<String, JsonNode> anchors = new HashMap<>();
     private int values;
+
+    /** Text that was written without quotes. Where a value can have any type, {@code 5} is a number and {@code "5"} is not. */
+    public static final class Plain extends TextNode {
+        private static final long serialVersionUID = 1;
+
+        public Plain(String text) {
+            super(text);
+        }
+    }
 
     private YamlFile(String text, String name) {
         LoaderOptions options = new LoaderOptions();
@@ -136,7 +146,10 @@ public final class YamlFile {
             boolean isNull = scalar.getTag() == null
                     ? scalar.isPlain() && NULLS.contains(scalar.getValue())
                     : scalar.getTag().equals(Tag.NULL.getValue());
-            value = isNull ? NODES.nullNode() : NODES.textNode(scalar.getValue());
+            boolean isPlain = scalar.isPlain() && !Tag.STR.getValue().equals(scalar.getTag());
+            value = isNull
+                    ? NODES.nullNode()
+                    : isPlain ? new Plain(scalar.getValue()) : NODES.textNode(scalar.getValue());
         } else {
             checkTag(((CollectionStartEvent) event).getTag(), at);
             value = event.is(Event.ID.MappingStart) ? mapping(depth + 1) : list(depth + 1);
