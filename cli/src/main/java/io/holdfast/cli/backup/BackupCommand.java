@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "backup",
         mixinStandardHelpOptions = true,
         description = {
-            "Copies the records, groups and settings of a cluster to a folder or an S3 bucket, and restores them.",
+            "Copies the records, groups, exchanges and settings of a cluster to a folder or an S3 bucket, and restores them.",
             "Each backup copies only the records that earlier backups in the folder do not have."
         })
 public final class BackupCommand implements Runnable {
@@ -165,8 +165,8 @@ public final class BackupCommand implements Runnable {
     @Command(
             mixinStandardHelpOptions = true,
             description = {
-                "Restores a backup into a cluster: settings, records with their offsets and times, group positions"
-                        + " and scheduled records. The cluster must not have topics with the same names. A queue"
+                "Restores a backup into a cluster: settings, records with their offsets and times, group positions,"
+                        + " scheduled records, and exchanges with their queues. The cluster must not have topics with the same names. A queue"
                         + " group gets records again that it had settled out of order."
             })
     int restore(
@@ -185,8 +185,9 @@ public final class BackupCommand implements Runnable {
                             names = {"-t", "--topic"},
                             paramLabel = "TOPIC[=NAME]",
                             description =
-                                    "Restore only this topic and its queue groups, optionally under another name;"
-                                            + " may be repeated. Under another name, it lists no subjects. Default: all topics.")
+                                    "Restore only this topic, its queue groups, and its declared queue with the bindings; may be"
+                                            + " repeated. Under another name, it lists no subjects and is no declared queue."
+                                            + " Default: all topics.")
                     @Nullable
                     List<String> only,
             @Option(
@@ -223,6 +224,8 @@ public final class BackupCommand implements Runnable {
                         + " --resume");
             }
             run.checkSubjects().forEach(Output::error);
+            DeclarationRestore declarations = DeclarationRestore.of(choice);
+            declarations.notes().forEach(Output::error);
             String what = choice.parts().size() + " topics of the backup of "
                     + choice.records().time();
             if (plan) {
@@ -231,6 +234,7 @@ public final class BackupCommand implements Runnable {
                             + topic.partitions().size() + " partitions, "
                             + (at == null ? "" : "at most ") + topic.records() + " records");
                 }
+                declarations.plan().forEach(Output::line);
                 Output.line("would restore " + what);
             } else {
                 run.run();

@@ -6,19 +6,25 @@ import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.Keys;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
+import io.holdfast.cli.backup.Snapshot.QueuePart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.declare.ConfigText;
+import io.holdfast.cli.declare.DeclarationText;
+import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.DeclaredQueue;
+import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.PartitionKeys;
 import io.holdfast.client.Position;
+import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.ScheduledPage;
@@ -39,7 +45,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a backup while the cluster runs. Reads group positions first, then scheduled records, then the records of topics. So no position is
+ * Makes a backup while the cluster runs. Reads group positions first, then declarations, then scheduled records, then the records of topics. So no position is
  * beyond the records, and a scheduled record that is delivered meanwhile is not missing. Copies only records that no earlier backup in the
  * folder has.
  */
@@ -80,6 +86,7 @@ final class BackupRun {
         boolean partial = isPartial(mayBePartial);
         String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
         List<QueueGroupPart> queueGroups = queueGroups();
+        ObjectNode namespaces = declarations(queueGroups);
         List<ConsumerGroupPart> consumerGroups = consumerGroups();
         List<Topic> topics = client.backups().topics();
         partial |= isPartial(mayBePartial); // a permission may have been revoked while the lists were read
@@ -106,7 +113,7 @@ final class BackupRun {
             parts.add(part);
         }
         Parallel.run(tasks);
-        Snapshot snapshot = new Snapshot(time, parts, queueGroups, consumerGroups, scheduled, partial);
+        Snapshot snapshot = new Snapshot(time, parts, queueGroups, consumerGroups, scheduled, namespaces, partial);
         hold.check();
         folder.add(snapshot);
         return snapshot;
@@ -181,9 +188,34 @@ final class BackupRun {
                     group.name(),
                     settings(group.config().toBuilder().start(null).build()),
                     floors,
-                    deadLetterStates));
+                    deadLetterStates,
+                    null));
         }
         return parts;
+    }
+
+    /** Marks the groups of declared queues. A queue that is newer than the list of groups is left out. Null if there are no declarations. */
+    private @Nullable ObjectNode declarations(List<QueueGroupPart> groups) {
+        ExchangeAdmin exchanges = client.exchanges();
+        if (!exchanges.isAvailable()) {
+            return null;
+        }
+        Map<String, DeclaredQueue> byGroup = new LinkedHashMap<>();
+        exchanges
+                .queues(ExchangeAdmin.ALL_NAMESPACES)
+                .forEach(queue -> byGroup.put(queue.topic() + "/" + queue.group(), queue));
+        List<DeclaredQueue> queues = new ArrayList<>();
+        for (int i = 0; i < groups.size(); i++) {
+            QueueGroupPart group = groups.get(i);
+            DeclaredQueue queue = byGroup.get(group.topic() + "/" + group.name());
+            if (queue != null) {
+                QueueDeclaration declared = queue.declaration();
+                groups.set(i, group.of(new QueuePart(declared.namespace(), declared.name(), queue.ownsTopic())));
+                queues.add(queue);
+            }
+        }
+        Declarations lasting = Declarations.of(exchanges, queues).lasting();
+        return lasting.isEmpty() ? null : DeclarationText.json(lasting);
     }
 
     private List<ConsumerGroupPart> consumerGroups() {

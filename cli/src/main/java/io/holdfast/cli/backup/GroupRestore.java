@@ -44,13 +44,17 @@ final class GroupRestore {
     private final List<String> failures = new ArrayList<>();
     /** The topics of the groups that have failed. */
     private final Set<String> incomplete = new HashSet<>();
+    /** Queue groups that are paused, and have their positions. */
+    private final List<Positioned> positioned = new ArrayList<>();
+
+    private record Positioned(String topic, String name, QueueGroupConfig config) {}
 
     GroupRestore(HoldfastClient client, RestoreChoice choice) {
         this.client = client;
         this.choice = choice;
     }
 
-    /** Restores the queue groups of a topic. */
+    /** Creates the queue groups of a topic. Those with a dead-letter exchange are paused until {@link #resumeQueueGroups}. */
     void restoreQueueGroups(TopicPart topic, Map<String, List<Long>> ends) {
         String name = choice.newName(topic.name());
         for (QueueGroupPart group : choice.groups().queueGroups()) {
@@ -63,7 +67,29 @@ final class GroupRestore {
         }
     }
 
-    private void attempt(String what, List<String> topics, Runnable restore) {
+    /**
+     * Lets the groups with a dead-letter exchange run. Call it last, because such a group at once sends expired records along the
+     * bindings, into other topics. After a failure, they stay paused.
+     */
+    void resumeQueueGroups() {
+        boolean hasFailures = !failures.isEmpty();
+        for (Positioned group : positioned) {
+            String what = "queue group " + group.name() + " of topic " + group.topic();
+            if (hasFailures) {
+                failures.add(what + ", which stays paused because its dead letters may have no route");
+            } else {
+                attempt(what, List.of(), () -> client.queueGroups().update(group.topic(), group.name(), group.config()));
+            }
+        }
+    }
+
+    /** Whether a group of the topic, by its new name, could not be restored. */
+    boolean isIncomplete(String topic) {
+        return incomplete.contains(topic);
+    }
+
+    /** Notes a refusal for {@link #checkComplete}. */
+    void attempt(String what, List<String> topics, Runnable restore) {
         try {
             restore.run();
         } catch (HoldfastException e) {
@@ -77,8 +103,12 @@ final class GroupRestore {
 
     /** Restores a group, which is paused until its positions are set. */
     private void restore(QueueGroupPart group, String topic, List<Long> ends, boolean withPositions) {
-        QueueGroupConfig config =
+        QueueGroupConfig saved =
                 ConfigText.merge(group.settings(), QueueGroupConfig.builder().build(), topic);
+        // A copy must not send its records to the queues of the original.
+        QueueGroupConfig config = topic.equals(group.topic())
+                ? saved
+                : saved.toBuilder().deadLetterExchange(null).build();
         QueueGroup present = client.queueGroups().list(topic).stream()
                 .filter(one -> one.name().equals(group.name()))
                 .findFirst()
@@ -86,7 +116,7 @@ final class GroupRestore {
         if (present != null && !UNFINISHED.equals(present.config().start())) {
             return; // restored before
         }
-        if (!withPositions) {
+        if (!withPositions && config.deadLetterExchange() == null) {
             long end = ends.stream().min(Long::compare).orElse(0L);
             boolean startsLater = config.start() instanceof Position.Offset start && start.offset() > end;
             client.queueGroups()
@@ -107,7 +137,7 @@ final class GroupRestore {
                             group.name(),
                             config.toBuilder().paused(true).start(UNFINISHED).build());
         }
-        for (int p = 0; p < Math.min(ends.size(), group.floors().size()); p++) {
+        for (int p = 0; withPositions && p < Math.min(ends.size(), group.floors().size()); p++) {
             long floor = Math.min(group.floors().get(p), ends.get(p));
             List<byte[]> states = group.deadLetterStates();
             client.backups()
@@ -117,7 +147,11 @@ final class GroupRestore {
                             floor,
                             states == null ? new byte[0] : states.get(p));
         }
-        client.queueGroups().update(topic, group.name(), config);
+        if (config.deadLetterExchange() == null) {
+            client.queueGroups().update(topic, group.name(), config);
+        } else {
+            positioned.add(new Positioned(topic, group.name(), config));
+        }
     }
 
     void restoreConsumerGroups(Map<String, List<Long>> ends) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param positions the backup with the group positions; null if there is none, so that groups start at the beginning
  * @param atMs restore no record that was appended after this time, in Unix milliseconds; null for all records
  * @param topics names of the topics to restore, each with its new name
- * @param consumerGroups whether to restore consumer groups, too
+ * @param isWhole whether it is the whole cluster, with its consumer groups and all declarations
  * @param replicas of each partition; null for as many as in the backup
  */
 record RestoreChoice(
@@ -22,10 +22,10 @@ record RestoreChoice(
         @Nullable Snapshot positions,
         @Nullable Long atMs,
         Map<String, String> topics,
-        boolean consumerGroups,
+        boolean isWhole,
         @Nullable Integer replicas) {
     RestoreChoice of(Map<String, String> names, @Nullable Integer copies) {
-        return new RestoreChoice(records, positions, atMs, names, consumerGroups, copies);
+        return new RestoreChoice(records, positions, atMs, names, isWhole, copies);
     }
 
     List<TopicPart> parts() {
@@ -49,10 +49,10 @@ record RestoreChoice(
      * @param all oldest first
      * @param at restore the state at this time; null for that of the last backup
      */
-    static RestoreChoice choose(List<Snapshot> all, @Nullable Instant at, boolean consumerGroups) {
+    static RestoreChoice choose(List<Snapshot> all, @Nullable Instant at, boolean isWhole) {
         Snapshot last = all.get(all.size() - 1);
         if (at == null) {
-            return new RestoreChoice(last, last, null, Map.of(), consumerGroups, null);
+            return new RestoreChoice(last, last, null, Map.of(), isWhole, null);
         }
         Snapshot positions = null;
         Snapshot records = null;
@@ -66,6 +66,6 @@ record RestoreChoice(
         if (records == null) {
             throw new ConfigException("name a time before " + last.time() + ", the time of the last backup");
         }
-        return new RestoreChoice(records, positions, at.toEpochMilli(), Map.of(), consumerGroups, null);
+        return new RestoreChoice(records, positions, at.toEpochMilli(), Map.of(), isWhole, null);
     }
 }

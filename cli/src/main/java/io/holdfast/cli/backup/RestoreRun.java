@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * Restores a backup into a cluster: topics with their settings, records with their offsets and append times, group positions, and scheduled
- * records. It can continue an interrupted restore.
+ * Restores a backup into a cluster: topics with their settings, records with their offsets and append times, group positions, scheduled
+ * records, and declarations. It can continue an interrupted restore.
  */
 final class RestoreRun {
     private static final int CALL_BYTES = 1 << 20;
@@ -57,7 +57,7 @@ final class RestoreRun {
                 .filter(names::contains)
                 .map(name -> "topic " + name)
                 .collect(Collectors.toCollection(ArrayList::new));
-        if (choice.consumerGroups() && choice.positions() != null) {
+        if (choice.isWhole() && choice.positions() != null) {
             Set<String> groups = choice.positions().consumerGroups().stream()
                     .map(ConsumerGroupPart::name)
                     .collect(Collectors.toSet());
@@ -144,12 +144,14 @@ final class RestoreRun {
             restoreScheduled(topic);
             groups.restoreQueueGroups(topic, ends);
         }
-        if (choice.consumerGroups()) {
+        DeclarationRestore.of(choice).run(client, groups);
+        if (choice.isWhole()) {
             groups.restoreConsumerGroups(ends);
         }
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
             groups.restoreSettings(choice.newName(topic.name()), config(topic));
         }
+        groups.resumeQueueGroups();
         groups.checkComplete();
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param time when the backup started, ISO 8601. Group positions are from then; the ends of partitions are a little later
  * @param consumerGroups called {@code streamGroups} in the first backups
  * @param scheduled scheduled records, by topic
+ * @param namespaces exchanges, declared queues and bindings, in the form of a file for holdfast apply; null if there are none
  * @param partial whether the backup has only what its user may see; false in backups of version 0.1, which did not check
  */
 record Snapshot(
@@ -24,6 +25,8 @@ record Snapshot(
         @JsonAlias("streamGroups") List<ConsumerGroupPart> consumerGroups,
 
         Map<String, ScheduledPart> scheduled,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ObjectNode namespaces,
 
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial) {
 
@@ -73,6 +76,7 @@ record Snapshot(
     /**
      * @param floors by partition: all records before this offset are settled
      * @param deadLetterStates by partition: which dead letters the group can take back; null in older backups
+     * @param queue null unless it is the group of a declared queue
      */
     record QueueGroupPart(
             String topic,
@@ -81,7 +85,17 @@ record Snapshot(
             List<Long> floors,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            List<byte[]> deadLetterStates) {}
+            List<byte[]> deadLetterStates,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            QueuePart queue) {
+        QueueGroupPart of(QueuePart declared) {
+            return new QueueGroupPart(topic, name, settings, floors, deadLetterStates, declared);
+        }
+    }
+
+    /** Names a queue in {@code namespaces}. */
+    record QueuePart(String namespace, String name, boolean ownsTopic) {}
 
     record ConsumerGroupPart(String name, ObjectNode settings, List<Committed> committed) {}
 

@@ -1,0 +1,112 @@
+package io.holdfast.cli.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
+import io.holdfast.cli.backup.Snapshot.QueuePart;
+import io.holdfast.cli.declare.DeclarationText;
+import io.holdfast.cli.declare.Declarations;
+import io.holdfast.cli.declare.Declarations.Name;
+import io.holdfast.client.Binding;
+import io.holdfast.client.Binding.DestinationType;
+import io.holdfast.client.Exchange;
+import io.holdfast.client.ExchangeAdmin;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.QueueDeclaration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Restores namespaces, exchanges, declared queues and bindings. A queue takes over its restored topic and group. Bindings come last, so no
+ * new message reaches a topic before its old ones.
+ */
+final class DeclarationRestore {
+    private final Declarations chosen = Declarations.none();
+    private final Map<Name, Place> places = new LinkedHashMap<>();
+    private final List<String> notes = new ArrayList<>();
+
+    private record Place(QueueDeclaration queue, String topic, boolean ownsTopic) {}
+
+    private DeclarationRestore() {}
+
+    /** With single topics come their queues, the bindings to these queues, and the sources of these bindings. */
+    static DeclarationRestore of(RestoreChoice choice) {
+        DeclarationRestore restore = new DeclarationRestore();
+        Declarations saved = Declarations.none();
+        ObjectNode namespaces = choice.groups().namespaces();
+        if (namespaces != null) {
+            DeclarationText.read(namespaces, "the backup of " + choice.groups().time(), saved);
+        }
+        if (choice.isWhole()) {
+            restore.chosen.namespaces().addAll(saved.namespaces());
+            saved.exchanges().values().forEach(restore.chosen::add);
+        }
+        choice.groups().queueGroups().forEach(group -> restore.choose(group, choice, saved));
+        for (Binding binding : saved.bindings()) {
+            if (binding.destinationType() == DestinationType.QUEUE
+                    ? restore.places.containsKey(Name.destination(binding))
+                    : choice.isWhole()) {
+                restore.chosen.add(binding);
+                Exchange source = saved.exchanges().get(Name.source(binding));
+                if (source != null) { // or it is a standard exchange
+                    restore.chosen.add(source);
+                }
+            }
+        }
+        return restore;
+    }
+
+    private void choose(QueueGroupPart group, RestoreChoice choice, Declarations saved) {
+        QueuePart part = group.queue();
+        String topic = choice.topics().get(group.topic());
+        QueueDeclaration queue = part == null ? null : saved.queues().get(new Name(part.namespace(), part.name()));
+        if (part == null || queue == null || topic == null) {
+            return;
+        }
+        if (topic.equals(group.topic())) {
+            chosen.add(queue);
+            places.put(Name.of(queue), new Place(queue, topic, part.ownsTopic()));
+        } else {
+            notes.add("topic " + topic + " is no declared queue, and has no dead-letter exchange, because it has a new"
+                    + " name. Clients of AMQP read it as the queue " + topic + "::" + group.name());
+        }
+    }
+
+    /** What differs from the backup. */
+    List<String> notes() {
+        return notes;
+    }
+
+    /** A line with the numbers, or none if there are no declarations. */
+    List<String> plan() {
+        return chosen.isEmpty()
+                ? List.of()
+                : List.of(chosen.exchanges().size() + " exchanges, "
+                        + chosen.queues().size() + " declared queues, "
+                        + chosen.bindings().size() + " bindings");
+    }
+
+    /** @param progress has restored the queue groups, and gets the refusals */
+    void run(HoldfastClient client, GroupRestore progress) {
+        ExchangeAdmin cluster = client.exchanges();
+        chosen.namespaces().stream()
+                .filter(name -> !name.equals(ExchangeAdmin.DEFAULT_NAMESPACE))
+                .forEach(name -> progress.attempt("namespace " + name, List.of(), () -> cluster.declareNamespace(name)));
+        chosen.exchanges()
+                .forEach((name, exchange) ->
+                        progress.attempt("exchange " + name, List.of(), () -> cluster.declare(exchange)));
+        places.forEach((name, place) -> {
+            // Without its group, the queue would get a new one, which delivers settled messages again.
+            if (!progress.isIncomplete(place.topic())) {
+                progress.attempt(
+                        "queue " + name,
+                        List.of(),
+                        () -> client.backups().restoreQueue(place.queue(), place.ownsTopic()));
+            }
+        });
+        for (Binding binding : chosen.bindings()) {
+            progress.attempt("the binding of " + Declarations.text(binding), List.of(), () -> cluster.bind(binding));
+        }
+    }
+}
