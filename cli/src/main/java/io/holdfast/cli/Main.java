@@ -6,6 +6,9 @@ import io.holdfast.cli.consumer.ConsumerGroupCommand;
 import io.holdfast.cli.declare.ApplyCommand;
 import io.holdfast.cli.declare.ExportCommand;
 import io.holdfast.cli.doctor.DoctorCommand;
+import io.holdfast.cli.exchange.DeclaredQueueCommand;
+import io.holdfast.cli.exchange.ExchangeCommand;
+import io.holdfast.cli.exchange.NamespaceCommand;
 import io.holdfast.cli.queue.DlqCommand;
 import io.holdfast.cli.queue.ExplainCommand;
 import io.holdfast.cli.queue.QueueCommand;
@@ -74,6 +77,9 @@ public final class Main implements Runnable {
             ConsumerGroupCommand.class,
             ScheduleCommand.class,
             TransactionCommand.class,
+            ExchangeCommand.class,
+            DeclaredQueueCommand.class,
+            NamespaceCommand.class,
             ApplyCommand.class,
             ExportCommand.class,
             BackupCommand.class,

@@ -56,6 +56,11 @@ class PartialViewTest {
             assertThat(run(ROBOT, 1, "backup", "create", place).err()).contains("all groups");
             run("admin", 0, "permission", "grant", ROBOT, "describe", "--group", "*");
             assertThat(run(ROBOT, 0, "backup", "create", place).err()).doesNotContain("partial");
+
+            run("admin", 0, "declared-queue", "create", "billing");
+            assertThat(run(ROBOT, 1, "backup", "create", place).err()).contains("all exchanges");
+            run("admin", 0, "permission", "grant", ROBOT, "describe", "--exchange", "*", "--namespace", "*");
+            run(ROBOT, 0, "backup", "create", place);
         }
     }
 }

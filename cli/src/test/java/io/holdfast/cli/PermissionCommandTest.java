@@ -52,6 +52,14 @@ class PermissionCommandTest {
             run(1, at, "permission", "grant", "nobody", "consume", "orders");
             run(1, at, "permission", "grant", "billing", "consume", "or*ders");
 
+            run(0, at, "permission", "grant", "billing", "consume", "--exchange=in", "--queue=a b*", "--vhost=x/y");
+            assertThat(run(0, at, "permission", "list", "billing"))
+                    .contains("exchange x%2Fy/in", "topic _ns.x_-2Fy.a_-20b*", "consume group declared");
+            run(0, at, "permission", "check", "billing", "consume", "--queue=a bc", "--vhost=x/y");
+            run(1, at, "permission", "check", "billing", "consume", "--exchange=in");
+            run(2, at, "permission", "grant", "billing", "consume", "orders", "--vhost=x/y");
+            run(2, at, "permission", "grant", "billing", "consume", "--queue=*", "--vhost=*");
+
             String secret = run(0, at, "user", "create-key", "billing", "--description", "nightly job");
             assertThat(run(0, at, "user", "list")).contains("nightly job").doesNotContain(secret.strip());
             run(0, at, "user", "delete", "billing");

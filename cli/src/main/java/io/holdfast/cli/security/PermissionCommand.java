@@ -8,6 +8,7 @@ import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.PermissionCheck;
+import io.holdfast.record.DeclaredNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -60,6 +61,27 @@ public final class PermissionCommand implements Runnable {
         @Nullable
         String subject;
 
+        @Option(
+                names = "--exchange",
+                description = "Exchanges: name, or prefix that ends with *. publish permits messages to them, and"
+                        + " consume permits bindings from them.")
+        @Nullable
+        String exchange;
+
+        @Option(
+                names = "--queue",
+                description = "Declared queues: name, or prefix that ends with *. It stands for their topics, and with"
+                        + " consume also for the group " + DeclaredNames.GROUP + ", which revoke leaves.")
+        @Nullable
+        String queue;
+
+        @Option(
+                names = {"--namespace", "--vhost"},
+                paramLabel = "NAME",
+                description = "The namespace of --exchange and --queue. Default: /. With '*', --exchange '*' stands for"
+                        + " the exchanges of all namespaces.")
+        String namespace = DeclaredNames.ROOT;
+
         @Option(names = "--cluster", description = "The cluster: nodes, users and permissions.")
         boolean cluster;
     }
@@ -95,12 +117,43 @@ public final class PermissionCommand implements Runnable {
         if (others.subject != null) {
             permissions.add(new Permission(grantee, action, ResourceType.SUBJECT, others.subject));
         }
+        permissions.addAll(ofDeclarations(grantee, action, others));
         if (others.cluster) {
             permissions.add(new Permission(grantee, action, ResourceType.CLUSTER, ""));
         }
         if (permissions.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "name a TOPIC, or give --group, --producer, --subject or --cluster");
+                    spec.commandLine(), "name a TOPIC, or give --group, --producer, --subject, --exchange, --queue or --cluster");
+        }
+        return permissions;
+    }
+
+    private List<Permission> ofDeclarations(String grantee, Action action, Resources named) {
+        String namespace = DeclaredNames.namespace(named.namespace);
+        boolean isAll = namespace.equals("*");
+        if (isAll && (named.queue != null || !"*".equals(named.exchange))) {
+            throw new ParameterException(spec.commandLine(), "name one namespace: '*' is only for --exchange '*'");
+        }
+        if (!namespace.equals(DeclaredNames.ROOT) && named.exchange == null && named.queue == null) {
+            throw new ParameterException(spec.commandLine(), "give --exchange or --queue with --namespace");
+        }
+        List<Permission> permissions = new ArrayList<>();
+        if (named.exchange != null) {
+            String resource = isAll ? "*" : DeclaredNames.exchange(namespace, named.exchange);
+            permissions.add(new Permission(grantee, action, ResourceType.EXCHANGE, resource));
+        }
+        if (named.queue != null) {
+            permissions.add(
+                    new Permission(grantee, action, ResourceType.TOPIC, DeclaredNames.topics(namespace, named.queue)));
+        }
+        return permissions;
+    }
+
+    /** To consume from a declared queue also needs the group that all such queues share. */
+    private List<Permission> withGroupOfQueues(Grant grant) {
+        List<Permission> permissions = permissions(grant);
+        if (grant.queue != null && grant.action == Action.CONSUME) {
+            permissions.add(new Permission(grant.grantee, grant.action, ResourceType.GROUP, DeclaredNames.GROUP));
         }
         return permissions;
     }
@@ -120,10 +173,11 @@ public final class PermissionCommand implements Runnable {
                 "  holdfast permission grant billing consume 'orders.*' --group 'billing-*'",
                 "  holdfast permission grant billing publish --producer 'billing-*'",
                 "  holdfast permission grant billing consume --subject 'orders.>'",
+                "  holdfast permission grant billing consume --exchange orders --queue billing",
                 "  holdfast permission grant role:operators operate --cluster"
             })
     int grant(@Mixin ConnectOptions connect, @Mixin Grant grant) {
-        List<Permission> permissions = permissions(grant);
+        List<Permission> permissions = withGroupOfQueues(grant);
         try (HoldfastClient client = connect.connect()) {
             client.security().grant(permissions);
             permissions.forEach(one -> Output.line(one.grantee() + " may " + text(one)));
@@ -184,7 +238,7 @@ public final class PermissionCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Says whether a user may do something, and why. Exit code 1 if not.")
     int check(@Mixin ConnectOptions connect, @Mixin Grant grant) {
-        List<Permission> wanted = permissions(grant);
+        List<Permission> wanted = withGroupOfQueues(grant);
         boolean isAllowed = true;
         try (HoldfastClient client = connect.connect()) {
             for (Permission one : wanted) {

@@ -1,0 +1,31 @@
+package io.holdfast.cli.exchange;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.cli.Output;
+import io.holdfast.cli.Table;
+import java.util.List;
+import java.util.function.Function;
+import picocli.CommandLine.Option;
+
+/** How to print a list. */
+final class Listing {
+    enum Form {
+        table,
+        json
+    }
+
+    @Option(
+            names = {"-o", "--output"},
+            defaultValue = "table",
+            description = "table, or json: one object per line. Default: ${DEFAULT-VALUE}.")
+    Form form = Form.table;
+
+    <T> void print(List<T> items, Function<T, JsonNode> json, Table table, Function<T, List<Object>> cells) {
+        if (form == Form.json) {
+            Output.lines(items.stream().map(json).map(JsonNode::toString).toList());
+        } else {
+            items.forEach(item -> table.row(cells.apply(item).toArray()));
+            table.print();
+        }
+    }
+}
