@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.Main;
+import io.holdfast.client.Binding;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.Engine;
+import io.holdfast.client.Exchange;
+import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.Message;
@@ -14,6 +17,7 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueConsumer;
+import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueDelivery;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueGroupDescription;
@@ -25,6 +29,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -120,7 +125,16 @@ class ConsoleIT extends HealthyCluster {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "topics", "topics/orders", "topics/orders/records", "queues/jobs/mail", "cluster", "live"})
+            strings = {
+                "",
+                "topics",
+                "topics/orders",
+                "topics/orders/records",
+                "queues/jobs/mail",
+                "cluster",
+                "live",
+                "exchanges"
+            })
     void shouldFitOnAPhone(String page) {
         browser.resize(400, 800);
         try {
@@ -210,6 +224,31 @@ class ConsoleIT extends HealthyCluster {
         browser.click("Subscribe");
         browser.see("only as the last token");
         assertThat(browser.errors()).allMatch(error -> error.contains("400"));
+    }
+
+    @Test
+    void shouldShowExchangesWithTheirQueues() {
+        String name = "../" + HOSTILE.replace("'", "\"");
+        ExchangeAdmin exchanges = client.exchanges();
+        exchanges.declare(Exchange.of(name, Exchange.Type.TOPIC));
+        exchanges.declare(QueueDeclaration.of("invoices").withArguments(Map.of("note", List.of(HOSTILE, 5))));
+        exchanges.bind(Binding.toQueue(name, "invoices", "order.#"));
+        browser.go("exchanges");
+        browser.see("note: [\"" + HOSTILE + "\", 5]");
+        browser.see(name);
+        browser.run("document.querySelector('main table a[href*=img]').click()");
+        browser.see("order.#");
+
+        browser.click("Publish");
+        browser.type("routingKey", "order.paid");
+        browser.type("body", "42 apples");
+        checkCommand("exchange publish");
+        browser.click("Publish");
+        browser.see("Each matching queue has the message");
+        browser.click("Close");
+        browser.click("invoices");
+        browser.see("42 apples");
+        assertThat(browser.run("return window.broken")).isNull();
     }
 
     @Test

@@ -176,14 +176,16 @@ class DeclarationsTest {
         run(0, "declared-queue create replies --transient --auto-delete --namespace shop");
         exchanges.bind(Binding.toQueue("dead", "replies", "").withNamespace("shop"));
         for (String text : List.of("done", "open")) {
-            exchanges.publish(new ExchangeMessage("shop", "amq.direct", "job", text.getBytes(UTF_8), Map.of(), Map.of()));
+            exchanges.publish(
+                    new ExchangeMessage("shop", "amq.direct", "job", text.getBytes(UTF_8), Map.of(), Map.of()));
         }
         assertThat(settleNext(topic, Settlement.Outcome.ACCEPT)).isEqualTo("done");
         String export = export();
         run(0, "backup create " + backups);
         deleteAll();
 
-        assertThat(run(0, "backup restore " + backups + " --plan")).contains("1 exchanges, 2 declared queues, 2 bindings");
+        assertThat(run(0, "backup restore " + backups + " --plan"))
+                .contains("1 exchanges, 2 declared queues, 2 bindings");
         run(0, "backup restore " + backups);
         run(0, "backup restore " + backups + " --resume");
 

@@ -92,7 +92,8 @@ final class DeclarationRestore {
         ExchangeAdmin cluster = client.exchanges();
         chosen.namespaces().stream()
                 .filter(name -> !name.equals(ExchangeAdmin.DEFAULT_NAMESPACE))
-                .forEach(name -> progress.attempt("namespace " + name, List.of(), () -> cluster.declareNamespace(name)));
+                .forEach(
+                        name -> progress.attempt("namespace " + name, List.of(), () -> cluster.declareNamespace(name)));
         chosen.exchanges()
                 .forEach((name, exchange) ->
                         progress.attempt("exchange " + name, List.of(), () -> cluster.declare(exchange)));

@@ -78,7 +78,10 @@ final class GroupRestore {
             if (hasFailures) {
                 failures.add(what + ", which stays paused because its dead letters may have no route");
             } else {
-                attempt(what, List.of(), () -> client.queueGroups().update(group.topic(), group.name(), group.config()));
+                attempt(
+                        what,
+                        List.of(),
+                        () -> client.queueGroups().update(group.topic(), group.name(), group.config()));
             }
         }
     }
@@ -137,7 +140,9 @@ final class GroupRestore {
                             group.name(),
                             config.toBuilder().paused(true).start(UNFINISHED).build());
         }
-        for (int p = 0; withPositions && p < Math.min(ends.size(), group.floors().size()); p++) {
+        for (int p = 0;
+                withPositions && p < Math.min(ends.size(), group.floors().size());
+                p++) {
             long floor = Math.min(group.floors().get(p), ends.get(p));
             List<byte[]> states = group.deadLetterStates();
             client.backups()

@@ -64,8 +64,8 @@ public final class ApplyCommand implements Callable<Integer> {
                 : TextFile.read(Path.of(file), YamlFile.MEBIBYTES_MAX);
         String name = file.equals(STDIN) ? "the input" : file;
         if (RabbitDefinitions.recognizes(text)) {
-            RabbitDefinitions definitions = RabbitDefinitions.parse(
-                    text, name, namespace == null ? null : DeclaredNames.namespace(namespace));
+            RabbitDefinitions definitions =
+                    RabbitDefinitions.parse(text, name, namespace == null ? null : DeclaredNames.namespace(namespace));
             return apply(ClusterFile.of(definitions.declarations()), definitions.leftOut());
         }
         if (namespace != null) {

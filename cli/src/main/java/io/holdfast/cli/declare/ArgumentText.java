@@ -100,7 +100,8 @@ public final class ArgumentText {
             String name = argument.getKey();
             JsonNode value = argument.getValue();
             arguments.put(
-                    name, value.isTextual() && NAMES.contains(name) ? value.asText() : value(value, where + ": " + name));
+                    name,
+                    value.isTextual() && NAMES.contains(name) ? value.asText() : value(value, where + ": " + name));
         }
         return arguments;
     }

@@ -67,7 +67,9 @@ record ClusterFile(
 
         @Override
         public boolean needToQuoteName(String name) {
-            return super.needToQuoteName(name) || name.equals("<<") || !Printable.of(name).equals(name);
+            return super.needToQuoteName(name)
+                    || name.equals("<<")
+                    || !Printable.of(name).equals(name);
         }
 
         @Override

@@ -187,7 +187,10 @@ public final class DeclarationText {
         settings.properties().stream()
                 .filter(setting -> !setting.getKey().equals(PRESET))
                 .forEach(setting -> text.append(", " + setting.getKey() + " ")
-                        .append(setting.getValue().isValueNode() ? setting.getValue().asText() : setting.getValue()));
+                        .append(
+                                setting.getValue().isValueNode()
+                                        ? setting.getValue().asText()
+                                        : setting.getValue()));
         return text.toString();
     }
 }

@@ -123,7 +123,8 @@ public record Declarations(
             }
         }
         exchanges.values().stream()
-                .filter(one -> !STANDARD_EXCHANGES.contains(one.name()) && (one.durable() || bound.contains(Name.of(one))))
+                .filter(one ->
+                        !STANDARD_EXCHANGES.contains(one.name()) && (one.durable() || bound.contains(Name.of(one))))
                 .forEach(lasting::add);
         return lasting;
     }

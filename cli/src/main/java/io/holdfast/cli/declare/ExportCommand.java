@@ -64,8 +64,8 @@ public final class ExportCommand implements Callable<Integer> {
         ExchangeAdmin exchanges = client.exchanges();
         boolean hasExchanges = exchanges.isAvailable();
         List<DeclaredQueue> queues = hasExchanges ? exchanges.queues(ExchangeAdmin.ALL_NAMESPACES) : List.of();
-        ClusterFile file = ClusterFile.of(
-                hasExchanges ? Declarations.of(exchanges, queues).lasting() : Declarations.none());
+        ClusterFile file =
+                ClusterFile.of(hasExchanges ? Declarations.of(exchanges, queues).lasting() : Declarations.none());
         Set<String> declared = new HashSet<>();
         queues.forEach(queue -> declared.add(queue.topic() + "/" + queue.group()));
         List<QueueGroup> others = groups.stream()

@@ -89,8 +89,10 @@ final class RabbitDefinitions {
                     .build()
                     .readTree(text);
         } catch (JsonProcessingException e) {
-            String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-            String cause = e.getOriginalMessage().replaceFirst("(?s)( \\((start marker|of type|for \\w+ starting)|: was expecting \\().*", "");
+            String line =
+                    e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
+            String cause = e.getOriginalMessage()
+                    .replaceFirst("(?s)( \\((start marker|of type|for \\w+ starting)|: was expecting \\().*", "");
             throw new ConfigException(name + line + ": not valid JSON: " + cause);
         }
     }
@@ -135,7 +137,8 @@ final class RabbitDefinitions {
             String name = isSingle ? namespace(host) : host.text("name");
             if (only == null || only.equals(name)) {
                 declarations.namespaces().add(name);
-                String inMetadata = host.node().at("/metadata/default_queue_type").asText();
+                String inMetadata =
+                        host.node().at("/metadata/default_queue_type").asText();
                 defaultQueueTypes.put(name, host.text("default_queue_type", inMetadata));
             }
         }
@@ -288,14 +291,13 @@ final class RabbitDefinitions {
 
     private void parameter(Fields entry) {
         String component = entry.text("component");
-        String advice =
-                switch (component) {
-                    case "operator_policy" -> null;
-                    case "shovel" -> "keep it on a RabbitMQ node, with Holdfast's AMQP address at one end";
-                    case "federation-upstream", "federation-upstream-set" -> FEDERATION;
-                    case "vhost-limits" -> "set limits for users instead: holdfast user update --help";
-                    default -> "Holdfast has no such plugin";
-                };
+        String advice = switch (component) {
+            case "operator_policy" -> null;
+            case "shovel" -> "keep it on a RabbitMQ node, with Holdfast's AMQP address at one end";
+            case "federation-upstream", "federation-upstream-set" -> FEDERATION;
+            case "vhost-limits" -> "set limits for users instead: holdfast user update --help";
+            default -> "Holdfast has no such plugin";
+        };
         if (advice != null) {
             leftOut.add(component + " " + name(entry) + ": " + advice);
         }
@@ -329,7 +331,8 @@ final class RabbitDefinitions {
             }
         }
         file.node().properties().stream()
-                .filter(section -> !SECTIONS.contains(section.getKey()) && section.getValue().isArray())
+                .filter(section -> !SECTIONS.contains(section.getKey())
+                        && section.getValue().isArray())
                 .filter(section -> !section.getValue().isEmpty())
                 .forEach(section -> leftOut.add("the section " + section.getKey() + ": Holdfast does not know it"));
     }

@@ -113,8 +113,9 @@ public final class DeclaredQueueCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Deletes a queue with its bindings, messages and dead letters. Its topic stays if it was there"
-                    + " first, or has other queue groups. This cannot be undone.")
+            description =
+                    "Deletes a queue with its bindings, messages and dead letters. Its topic stays if it was there"
+                            + " first, or has other queue groups. This cannot be undone.")
     int delete(
             @Mixin ConnectOptions connect,
             @Mixin NamespaceOption namespace,

@@ -70,11 +70,15 @@ public final class ExchangeCommand implements Runnable {
 
         @Option(
                 names = "--delayed",
-                description = "A message with the header x-delay reaches its queues that many milliseconds later. Clients"
-                        + " declare this as the type x-delayed-message.")
+                description =
+                        "A message with the header x-delay reaches its queues that many milliseconds later. Clients"
+                                + " declare this as the type x-delayed-message.")
         boolean delayed;
 
-        @Option(names = "--alternate", paramLabel = "EXCHANGE", description = "Gets the messages that match no binding.")
+        @Option(
+                names = "--alternate",
+                paramLabel = "EXCHANGE",
+                description = "Gets the messages that match no binding.")
         @Nullable
         String alternate;
 

@@ -60,8 +60,9 @@ final class ExchangePublishCommand implements Callable<Integer> {
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "A property of AMQP, such as content-type, priority, expiration or reply-to. Repeat the option"
-                    + " for more.")
+            description =
+                    "A property of AMQP, such as content-type, priority, expiration or reply-to. Repeat the option"
+                            + " for more.")
     Map<String, String> properties = new LinkedHashMap<>();
 
     @Override

@@ -123,7 +123,8 @@ public final class PermissionCommand implements Runnable {
         }
         if (permissions.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "name a TOPIC, or give --group, --producer, --subject, --exchange, --queue or --cluster");
+                    spec.commandLine(),
+                    "name a TOPIC, or give --group, --producer, --subject, --exchange, --queue or --cluster");
         }
         return permissions;
     }

@@ -64,9 +64,26 @@ class ClusterFileTest {
     void shouldKeepTheTypesOfArguments() throws IOException {
         Map<String, Object> arguments = new HashMap<>();
         List<Object> values = Arrays.asList(
-                5, "5", -1.5e-9, "-1.5E-9", true, "true", null, "null", "", " a ", "#", "010", 1.5f, Double.NaN,
-                new BigDecimal("1.50"), Instant.ofEpochSecond(7), new byte[] {0, -1}, List.of(1, List.of("2")),
-                Map.of("$bytes", "no Base64"), Map.of("<<", 1));
+                5,
+                "5",
+                -1.5e-9,
+                "-1.5E-9",
+                true,
+                "true",
+                null,
+                "null",
+                "",
+                " a ",
+                "#",
+                "010",
+                1.5f,
+                Double.NaN,
+                new BigDecimal("1.50"),
+                Instant.ofEpochSecond(7),
+                new byte[] {0, -1},
+                List.of(1, List.of("2")),
+                Map.of("$bytes", "no Base64"),
+                Map.of("<<", 1));
         values.forEach(value -> arguments.put("v" + arguments.size(), value));
         ClusterFile file = ClusterFile.of(Declarations.none());
         file.declarations().add(Binding.toQueue("1", "no", "*.#").withArguments(arguments));

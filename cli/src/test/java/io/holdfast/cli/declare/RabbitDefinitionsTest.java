@@ -51,7 +51,14 @@ class RabbitDefinitionsTest {
                 .containsOnlyKeys("x-message-ttl", "x-max-length", "x-dead-letter-exchange", "x-overflow");
         assertThat(queue(read, "own").arguments())
                 .isEqualTo(Map.of(
-                        "x-message-ttl", 500L, "x-max-length", 3L, "x-dead-letter-exchange", "", "x-overflow", "drop-head"));
+                        "x-message-ttl",
+                        500L,
+                        "x-max-length",
+                        3L,
+                        "x-dead-letter-exchange",
+                        "",
+                        "x-overflow",
+                        "drop-head"));
         assertThat(queue(read, "own").presetArguments()).containsExactly("x-message-ttl");
         assertThat(queue(read, "classic.ha").arguments()).isEqualTo(Map.of("x-expires", 9000L));
         assertThat(queue(read, "quorum.ha").arguments())

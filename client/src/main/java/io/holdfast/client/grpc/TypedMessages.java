@@ -49,7 +49,10 @@ public final class TypedMessages {
             typed.setText(ByteString.copyFromUtf8(text));
         } else if (value instanceof Boolean flag) {
             typed.setFlag(flag);
-        } else if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte) {
+        } else if (value instanceof Long
+                || value instanceof Integer
+                || value instanceof Short
+                || value instanceof Byte) {
             typed.setInt64(((Number) value).longValue());
         } else if (value instanceof Float number) {
             typed.setFloat32(number);
