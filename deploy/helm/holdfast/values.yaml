@@ -35,6 +35,7 @@ resources:
 #   HOLDFAST_ADVERTISE_NATS: $(POD_NAME).log.example.com:4222
 #   HOLDFAST_LISTEN_NATS_PORT: 4222
 #   HOLDFAST_LISTEN_AMQP_PORT: 5672
+#   HOLDFAST_LISTEN_STOMP_PORT: 61613
 settings: {}
 
 certificates:

@@ -56,6 +56,11 @@ public abstract class RunningCluster implements AutoCloseable {
     /** The setting with which nodes serve clients of AMQP. */
     public static final String AMQP = "listen.amqp-port=" + AMQP_PORT;
 
+    private static final int STOMP_PORT = 61613;
+
+    /** The setting with which nodes serve STOMP clients. */
+    public static final String STOMP = "listen.stomp-port=" + STOMP_PORT;
+
     /** Pause between two checks of a condition. It becomes longer each time, because some conditions send requests to all nodes. */
     private static final long PAUSE_MS_MIN = 5;
 
@@ -108,6 +113,11 @@ public abstract class RunningCluster implements AutoCloseable {
     /** Where clients of AMQP find a node that was started with {@link #AMQP}. */
     public String amqpAddress(int nodeId) {
         return layout.node(nodeId).host() + ":" + AMQP_PORT;
+    }
+
+    /** Where STOMP clients find a node that was started with {@link #STOMP}. */
+    public String stompAddress(int nodeId) {
+        return layout.node(nodeId).host() + ":" + STOMP_PORT;
     }
 
     public List<String> addresses() {

@@ -74,6 +74,10 @@ class DeployIT {
         Iterator<Integer> amqp = List.of(5672, 5682, 5692).iterator();
         assertMaps(
                 "compose.amqp.yaml", config -> List.of("127.0.0.1:" + amqp.next() + ":" + config.gatewayPort("amqp")));
+        Iterator<Integer> stomp = List.of(61613, 61623, 61633).iterator();
+        assertMaps(
+                "compose.stomp.yaml",
+                config -> List.of("127.0.0.1:" + stomp.next() + ":" + config.gatewayPort("stomp")));
     }
 
     private static void assertMaps(String file, Function<NodeConfig, List<String>> ports) throws Exception {

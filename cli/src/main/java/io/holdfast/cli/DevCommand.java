@@ -34,8 +34,8 @@ final class DevCommand implements Callable<Integer> {
             names = "--port",
             defaultValue = "7400",
             converter = Arguments.Port.class,
-            description = "API port. The node also uses the next three ports. Those for Kafka (9092), NATS (4222)"
-                    + " and AMQP (5672) move with it. Default: ${DEFAULT-VALUE}.")
+            description = "API port. The node also uses the next three ports. Those for Kafka (9092), NATS (4222),"
+                    + " AMQP (5672) and STOMP (61613) move with it. Default: ${DEFAULT-VALUE}.")
     int port;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Keep the data in this folder.")

@@ -20,6 +20,7 @@ import io.holdfast.node.gateway.RunningGateways;
 import io.holdfast.node.gateway.amqp.AmqpGateway;
 import io.holdfast.node.gateway.kafka.KafkaGateway;
 import io.holdfast.node.gateway.nats.NatsGateway;
+import io.holdfast.node.gateway.stomp.StompGateway;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveLinks;
 import io.holdfast.node.log.LogServices;
@@ -52,7 +53,8 @@ final class NodeServices {
     static final List<Gateway.Registration> GATEWAYS = List.of(
             new Gateway.Registration(Setting.LISTEN_KAFKA_PORT, KafkaGateway::new),
             new Gateway.Registration(Setting.LISTEN_NATS_PORT, NatsGateway::new),
-            new Gateway.Registration(Setting.LISTEN_AMQP_PORT, AmqpGateway::new));
+            new Gateway.Registration(Setting.LISTEN_AMQP_PORT, AmqpGateway::new),
+            new Gateway.Registration(Setting.LISTEN_STOMP_PORT, StompGateway::new));
 
     private final LogServices log;
     private final Router router;

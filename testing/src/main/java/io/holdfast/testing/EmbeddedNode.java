@@ -122,6 +122,11 @@ public final class EmbeddedNode implements AutoCloseable {
         return "amqp://" + gatewayAddress("amqp");
     }
 
+    /** host:port for STOMP clients. Fails if the settings have turned the port off. */
+    public String stompAddress() {
+        return gatewayAddress("stomp");
+    }
+
     /**
      * host:port for the clients of a gateway. Fails if there is no such gateway, or the settings have turned its port off.
      *

@@ -17,6 +17,7 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
     private static final String LOCAL = "localhost";
     private static final int HTTP_PORT = 7402;
     private static final int AMQP_PORT = 5672;
+    private static final int STOMP_PORT = 61613;
     private static final Duration START = Duration.ofMinutes(2);
 
     private final int port;
@@ -64,6 +65,12 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
         return withEnv("HOLDFAST_LISTEN_AMQP_PORT", Integer.toString(AMQP_PORT));
     }
 
+    /** Also serves STOMP clients, at {@link #stompAddress}. It is not the default, because older images refuse the setting. */
+    public HoldfastContainer withStomp() {
+        addExposedPort(STOMP_PORT);
+        return withEnv("HOLDFAST_LISTEN_STOMP_PORT", Integer.toString(STOMP_PORT));
+    }
+
     /** Docker's ports are on another host if its engine is remote, or if the tests run in a container themselves. */
     @Override
     protected void configure() {
@@ -101,6 +108,14 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
             throw new IllegalStateException("call withAmqp() before the container starts");
         }
         return "amqp://" + host + ":" + getMappedPort(AMQP_PORT);
+    }
+
+    /** host:port for STOMP clients. The container must run. Fails without {@link #withStomp}. */
+    public String stompAddress() {
+        if (!getExposedPorts().contains(STOMP_PORT)) {
+            throw new IllegalStateException("call withStomp() before the container starts");
+        }
+        return host + ":" + getMappedPort(STOMP_PORT);
     }
 
     /** The URL of the HTTP API and of the console, without a path. The container must run. */

@@ -92,6 +92,11 @@ public final class HoldfastExtension implements BeforeAllCallback, AfterAllCallb
         return running(node).amqpUrl();
     }
 
+    /** host:port for STOMP clients. */
+    public String stompAddress() {
+        return running(node).stompAddress();
+    }
+
     /** The URL of the HTTP API and of the console, without a path. */
     public String httpUrl() {
         return running(node).httpUrl();

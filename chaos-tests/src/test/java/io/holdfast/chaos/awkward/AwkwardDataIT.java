@@ -1,5 +1,6 @@
 package io.holdfast.chaos.awkward;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -8,6 +9,7 @@ import com.rabbitmq.client.Delivery;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.awkward.AdminDoor.Committed;
 import io.holdfast.cli.Main;
 import io.holdfast.client.DeadLetters;
@@ -144,6 +146,26 @@ class AwkwardDataIT {
                         .isEqualTo(content.value() == null ? "" : content.value());
             }
             channel.queueDelete(queue);
+        }
+    }
+
+    /** No key or header breaks or forges a frame. */
+    @Test
+    void shouldShowEachValueToAStompSubscriber() throws Exception {
+        String queue = "awkward-stomp";
+        List<Content> written = awkward.records(RECORDS, time -> true);
+        try (StompWire stomp = StompWire.connected(node.stompAddress());
+                JavaDoor door = new JavaDoor(node)) {
+            stomp.confirmed("SUBSCRIBE", "", "id:1", "destination:/queue/" + queue, "auto-delete:true");
+
+            door.write(queue, written);
+
+            for (Content content : written) {
+                assertThat(Content.hex(stomp.next().body().getBytes(ISO_8859_1)))
+                        .as("seed %d", SEED)
+                        .isEqualTo(content.value() == null ? "" : content.value());
+            }
+            stomp.confirmed("DISCONNECT", "");
         }
     }
 

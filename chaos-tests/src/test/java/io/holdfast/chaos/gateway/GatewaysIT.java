@@ -12,6 +12,7 @@ import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.gateway.Operations.Need;
 import io.holdfast.chaos.gateway.Operations.Row;
 import io.holdfast.client.HoldfastClient;
@@ -65,7 +66,7 @@ class GatewaysIT {
     static void start() throws IOException {
         audit = new AuditLines();
         cluster = EmbeddedCluster.startSecured(
-                1, List.of(RunningCluster.KAFKA, RunningCluster.NATS, RunningCluster.AMQP));
+                1, List.of(RunningCluster.KAFKA, RunningCluster.NATS, RunningCluster.AMQP, RunningCluster.STOMP));
         client = cluster.connect();
         client.security().createUser(Login.ADMINISTRATOR, Login.PASSWORD, List.of("administrator"));
         for (Protocol protocol : Protocol.values()) {
@@ -528,6 +529,49 @@ class GatewaysIT {
                     factory.setPassword(password);
                 })
                 .createChannel();
+    }
+
+    @Test
+    void shouldCheckAndAuditTheQueuesOfStompClients() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        Login login = newUser(scene);
+        client.security().grant(List.of(new Permission(login.user(), Action.PUBLISH, ResourceType.TOPIC, scene.name)));
+        String key =
+                client.security().createApiKey(login.user(), "for a test", null).secret();
+        try (StompWire administrator = stomp(login);
+                StompWire user = stomp(login)) {
+            administrator.connect("login:" + Login.ADMINISTRATOR, "passcode:" + Login.PASSWORD);
+            administrator.confirmed("SUBSCRIBE", "", "id:1", "destination:/queue/" + scene.name);
+            user.connect("host:localhost", "passcode:" + key);
+            audit.take(login.user());
+
+            user.confirmed("SEND", "permitted", "destination:/amq/queue/" + scene.name);
+
+            assertThat(user.ask("SUBSCRIBE", "", "id:1", "destination:/amq/queue/" + scene.name)
+                            .outcome())
+                    .isEqualTo("access_refused");
+            assertThat(audit.take(login.user())).singleElement().asString().contains(" refused ");
+            assertThat(administrator.next().body()).isEqualTo("permitted");
+        }
+    }
+
+    @Test
+    void shouldRefuseStompClientsWithoutCredentialsOrAboveTheLimitOfConnections() throws Exception {
+        Login login = newUser(scene(Protocol.GRPC));
+        client.security().updateUser(login.user(), user -> user.connections(1));
+        String[] right = {"login:" + login.user(), "passcode:" + Login.PASSWORD};
+        try (StompWire first = stomp(login)) {
+            assertThat(first.connect(right).outcome()).isEqualTo("CONNECTED");
+            for (String[] headers : List.of(new String[0], new String[] {"login:guest", "passcode:guest"}, right)) {
+                try (StompWire refused = stomp(login)) {
+                    assertThat(refused.connect(headers).outcome()).isEqualTo("Bad CONNECT");
+                }
+            }
+        }
+    }
+
+    private static StompWire stomp(Login login) throws IOException {
+        return new StompWire(cluster.stompAddress(Login.NODE), login.tls().getSocketFactory());
     }
 
     /** Without jnats, which waits for its whole timeout after a refusal. */

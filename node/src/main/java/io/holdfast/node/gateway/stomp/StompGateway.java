@@ -1,0 +1,65 @@
+package io.holdfast.node.gateway.stomp;
+
+import io.holdfast.node.broker.BrokerSession;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.CommandGateway;
+import io.holdfast.node.gateway.ContentMemory;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayMetrics;
+import io.holdfast.node.gateway.WebSocketUse;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Serves clients that speak STOMP, on its own port and over WebSocket. */
+public final class StompGateway implements CommandGateway {
+    private static final WebSocketUse WEB_SOCKET =
+            new WebSocketUse(List.of("v12.stomp", "v11.stomp", "v10.stomp", "stomp"), true);
+
+    private final Shared shared;
+    private final Set<StompConnection> connections = ConcurrentHashMap.newKeySet();
+    private volatile boolean isDraining;
+
+    /**
+     * What all connections share.
+     *
+     * @param bodyBytesMax no queue takes a larger body; the broker checks the exact limit
+     */
+    record Shared(BrokerSession.Opener broker, int bodyBytesMax, ContentMemory memory, GatewayMetrics metrics) {}
+
+    public StompGateway(GatewayContext gateway) {
+        this(new Shared(
+                gateway.broker(),
+                gateway.config().limits().batchBytesMax(),
+                gateway.contentMemory(),
+                gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway())));
+    }
+
+    StompGateway(Shared shared) {
+        this.shared = shared;
+    }
+
+    @Override
+    public CommandConnection.Protocol connected(CommandConnection connection) {
+        StompConnection client = new StompConnection(connection, shared, () -> isDraining);
+        connections.add(client);
+        shared.metrics().connections().inc();
+        connection.socket().closed().thenRun(() -> {
+            connections.remove(client);
+            shared.metrics().connections().dec();
+        });
+        return client;
+    }
+
+    @Override
+    public WebSocketUse webSocket() {
+        return WEB_SOCKET;
+    }
+
+    @Override
+    public void drain() {
+        isDraining = true;
+        connections.forEach(StompConnection::drain);
+    }
+}

@@ -1,0 +1,89 @@
+package io.holdfast.node.gateway.stomp;
+
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.Credit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a client wants the messages of a subscription.
+ *
+ * @param id null if the client has given none, as version 1.0 allows
+ */
+record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mode, ConsumerTerms terms) {
+    /** Each of them would change which messages the client gets. */
+    private static final Map<String, String> UNSUPPORTED = Map.of(
+            "selector", "bind a queue to a topic exchange or a headers exchange instead",
+            "browser", "read the queue's topic instead",
+            "activemq.noLocal", "mark the client's own messages with a header instead",
+            "activemq.retroactive", "use a durable subscription instead",
+            "activemq.exclusive", "declare the queue with x-single-active-consumer:true instead",
+            "x-stream-offset", "read the queue's topic instead",
+            "x-stream-filter", "read the queue's topic instead");
+
+    private static final int ID_CHARACTERS_MAX = 1_024;
+
+    enum AckMode {
+        AUTO,
+        /** An ACK or NACK also counts for all earlier messages of the subscription. */
+        CUMULATIVE,
+        INDIVIDUAL
+    }
+
+    /** @throws StompError if a header is invalid */
+    static SubscribeHeaders of(Frame frame) {
+        Destination destination = Destination.of(frame);
+        UNSUPPORTED.forEach((name, advice) -> {
+            String value = frame.text(name);
+            if (value != null && !value.isBlank() && !value.equalsIgnoreCase("false")) {
+                throw StompError.invalidHeader(name, "Holdfast does not have it; " + advice);
+            }
+        });
+        String id = frame.text("id");
+        if (id != null && id.startsWith(Destination.Kind.TEMP_QUEUE.prefix)) {
+            throw StompError.of("Invalid id", "SUBSCRIBE 'id' may not start with /temp-queue/");
+        }
+        if (id != null && id.length() > ID_CHARACTERS_MAX) {
+            throw StompError.invalidHeader("id", "it may have " + ID_CHARACTERS_MAX + " characters");
+        }
+        AckMode mode = mode(Objects.requireNonNullElse(frame.text("ack"), "auto"));
+        int prefetch = number(frame, "prefetch-count", "activemq.prefetchSize", 0);
+        List<Credit> credits =
+                mode == AckMode.AUTO ? List.of() : List.of(new Credit(prefetch == 0 ? Credit.UNLIMITED : prefetch));
+        int priority = number(frame, "x-priority", "activemq.priority", Integer.MIN_VALUE);
+        String name = id == null ? destination.text() : id;
+        return new SubscribeHeaders(id, destination, mode, new ConsumerTerms(name, false, priority, credits));
+    }
+
+    /** For the subscription that the header {@code reply-to} makes. */
+    static SubscribeHeaders ofReplies(Destination destination) {
+        String id = destination.text();
+        return new SubscribeHeaders(id, destination, AckMode.AUTO, new ConsumerTerms(id, false, 0, List.of()));
+    }
+
+    private static AckMode mode(String header) {
+        return switch (header) {
+            case "auto" -> AckMode.AUTO;
+            case "client" -> AckMode.CUMULATIVE;
+            case "client-individual" -> AckMode.INDIVIDUAL;
+            default -> throw StompError.invalidHeader("ack", "write auto, client or client-individual");
+        };
+    }
+
+    /** 0 if both headers are absent. */
+    private static int number(Frame frame, String ofRabbitMq, String ofActiveMq, int min) {
+        Long number = frame.number(frame.has(ofRabbitMq) ? ofRabbitMq : ofActiveMq, min, Integer.MAX_VALUE);
+        return number == null ? 0 : number.intValue();
+    }
+
+    /** What identifies the subscription in its connection, in words for errors. */
+    String key() {
+        return key(id, destination.text());
+    }
+
+    static String key(@Nullable String id, @Nullable String destination) {
+        return id == null ? "destination='" + destination + "'" : "id='" + id + "'";
+    }
+}
