@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Opens and closes one connection, and passes the commands of its channels to its session. On the event loop. */
 final class AmqpConnection implements CommandConnection.Protocol {
     static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
-    /** How long a client has to confirm that the node closes the connection. */
+    /** How long a client has to confirm a close, or to close its socket. */
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(AmqpConnection.class);
@@ -254,10 +254,13 @@ final class AmqpConnection implements CommandConnection.Protocol {
         }
     }
 
+    /** The client closes the socket. Some report an error if the node does so first. */
     private void confirmClose() {
-        state = State.CLOSING;
         outbox.confirmClose();
-        connection.close();
+        if (state != State.CLOSING) {
+            state = State.CLOSING;
+            connection.after(CLOSE_TIMEOUT, connection::close);
+        }
     }
 
     private void fail(AmqpError error) {

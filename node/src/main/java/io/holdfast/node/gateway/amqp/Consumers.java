@@ -47,11 +47,8 @@ final class Consumers {
         peer.outbox().send(number, AmqpMethod.BASIC_QOS_OK);
         if (qos.isGlobal()) {
             ofChannel.limit(messages);
-            return;
-        }
-        prefetch = messages;
-        if (peer.client().changesPrefetch()) {
-            byTag.values().forEach(running -> running.credit.limit(messages));
+        } else {
+            prefetch = messages;
         }
     }
 
@@ -67,7 +64,7 @@ final class Consumers {
             throw AmqpError.precondition("reply consumer cannot acknowledge");
         }
         Subscription subscription = new Subscription(tag, consume);
-        List<Credit> credits = consume.noAck() ? List.of() : List.of(subscription.credit, ofChannel);
+        List<Credit> credits = consume.noAck() ? List.of() : List.of(new Credit(prefetch), ofChannel);
         ConsumerTerms terms = new ConsumerTerms(tag, consume.isExclusive(), priority(queue, consume), credits);
         byTag.put(tag, subscription);
         peer.metrics().consumers().inc();
@@ -111,8 +108,6 @@ final class Consumers {
 
     /** One consumer. The broker calls it from any thread. */
     private final class Subscription implements MessageReceiver {
-        final Credit credit = new Credit(prefetch);
-
         private final String tag;
         private final boolean noAck;
         private boolean isAnnounced;

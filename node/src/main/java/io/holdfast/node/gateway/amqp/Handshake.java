@@ -18,7 +18,12 @@ final class Handshake {
     static final long OLD_HEADER = 0x414D5150_01_01_00_09L;
 
     private static final int HEARTBEAT_SECONDS = 60;
-    /** Clients choose their features by the version of RabbitMQ. */
+    /**
+     * Clients choose their features by these two. Celery, for example, asks only RabbitMQ for a prefetch of the whole channel. The property
+     * {@code platform} names Holdfast.
+     */
+    private static final String PRODUCT = "RabbitMQ";
+
     private static final String VERSION = "3.13.0";
 
     private static final String MECHANISMS = "PLAIN AMQPLAIN EXTERNAL";
@@ -35,22 +40,16 @@ final class Handshake {
 
     private Handshake() {}
 
-    /**
-     * What a client has said of itself.
-     *
-     * @param changesPrefetch it expects that a prefetch for each consumer also applies to those that run. Celery asks for that of each
-     *     server whose product is not RabbitMQ
-     */
-    record Client(boolean wantsCancelNotices, boolean wantsBlockedNotices, boolean changesPrefetch) {
-        static final Client UNKNOWN = new Client(false, false, false);
+    /** What a client has said of itself. */
+    record Client(boolean wantsCancelNotices, boolean wantsBlockedNotices) {
+        static final Client UNKNOWN = new Client(false, false);
 
         static Client of(Map<String, TypedValue> properties) {
             Map<String, TypedValue> capabilities =
                     get(properties, "capabilities").getTable().getFieldsMap();
             return new Client(
                     get(capabilities, "consumer_cancel_notify").getFlag(),
-                    get(capabilities, "connection.blocked").getFlag(),
-                    text(properties, "product").equals("py-amqp"));
+                    get(capabilities, "connection.blocked").getFlag());
         }
     }
 
@@ -96,8 +95,8 @@ final class Handshake {
         Map<String, TypedValue> properties = new LinkedHashMap<>();
         properties.put("capabilities", TypedValues.of(capabilities));
         properties.put("cluster_name", TypedValues.of(clusterId));
-        properties.put("platform", TypedValues.of("Java"));
-        properties.put("product", TypedValues.of("Holdfast"));
+        properties.put("platform", TypedValues.of("Holdfast"));
+        properties.put("product", TypedValues.of(PRODUCT));
         properties.put("version", TypedValues.of(VERSION));
         FrameWriter out = Outbox.method(0, AmqpMethod.CONNECTION_START).octet(0).octet(9);
         return FieldTables.write(out, properties)

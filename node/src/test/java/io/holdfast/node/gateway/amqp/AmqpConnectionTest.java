@@ -73,21 +73,21 @@ class AmqpConnectionTest {
         node.connectCommands(socket, gateway);
     }
 
-    private List<String> logIn(String product, String mechanism, String response) {
+    private List<String> logIn(String mechanism, String response) {
         assertThat(say(HEADER)).containsExactly("0 connection.start");
         Map<String, Object> capabilities = Map.of("consumer_cancel_notify", true, "connection.blocked", true);
         return say(
                 0,
                 new AMQImpl.Connection.StartOk(
-                        Map.of("product", product, "capabilities", capabilities),
+                        Map.of("capabilities", capabilities),
                         mechanism,
                         LongStringHelper.asLongString(response),
                         "en_US"));
     }
 
-    private List<String> open(String product, int frameBytes, int heartbeat, String virtualHost) {
+    private List<String> open(int frameBytes, int heartbeat, String virtualHost) {
         connect(false);
-        assertThat(logIn(product, "PLAIN", "\0guest\0guest")).containsExactly("0 connection.tune");
+        assertThat(logIn("PLAIN", "\0guest\0guest")).containsExactly("0 connection.tune");
         return say(
                 0,
                 new AMQImpl.Connection.TuneOk(2, frameBytes, heartbeat),
@@ -95,8 +95,8 @@ class AmqpConnectionTest {
     }
 
     /** With the channels 1 and 2. */
-    private void open(String product) {
-        assertThat(open(product, 4_096, 0, "/")).containsExactly("0 connection.open-ok");
+    private void open() {
+        assertThat(open(4_096, 0, "/")).containsExactly("0 connection.open-ok");
         assertThat(say(1, new AMQImpl.Channel.Open(""))).containsExactly("1 channel.open-ok");
         assertThat(say(2, new AMQImpl.Channel.Open(""))).containsExactly("2 channel.open-ok");
     }
@@ -188,7 +188,7 @@ class AmqpConnectionTest {
     void shouldRefuseAClientThatASecuredNodeDoesNotKnow() {
         connect(true);
 
-        assertThat(logIn("test", "EXTERNAL", "")).singleElement().asString().startsWith("0 connection.close ");
+        assertThat(logIn("EXTERNAL", "")).singleElement().asString().startsWith("0 connection.close ");
         assertThat(say(0, new AMQImpl.Connection.TuneOk(0, 0, 0), new AMQImpl.Connection.Open("/", "", false)))
                 .isEmpty();
         after(AmqpConnection.CLOSE_TIMEOUT);
@@ -199,28 +199,27 @@ class AmqpConnectionTest {
     void shouldTakeCredentialsAsATableAndCloseAHandshakeThatStalls() {
         connect(false);
 
-        assertThat(logIn("test", "AMQPLAIN", "\5LOGINS\0\0\0\1a\10PASSWORDS\0\0\0\1b"))
-                .containsExactly("0 connection.tune");
+        assertThat(logIn("AMQPLAIN", "\5LOGINS\0\0\0\1a\10PASSWORDS\0\0\0\1b")).containsExactly("0 connection.tune");
         assertThat(after(AmqpConnection.HANDSHAKE_TIMEOUT))
                 .containsExactly("0 connection.close 320 CONNECTION_FORCED - handshake_timeout");
     }
 
     @Test
     void shouldRefuseFramesBelowTheMinimum() {
-        assertThat(open("test", 4_095, 0, "/"))
+        assertThat(open(4_095, 0, "/"))
                 .containsExactly("0 connection.close 530 NOT_ALLOWED - negotiated frame_max = 4095 is lower than the"
                         + " minimum allowed value (4096)");
     }
 
     @Test
     void shouldRefuseAnUnknownVirtualHost() {
-        assertThat(open("test", 0, 0, "other"))
+        assertThat(open(0, 0, "other"))
                 .containsExactly("0 connection.close 530 NOT_ALLOWED - vhost other not found: create it");
     }
 
     @Test
     void shouldSendHeartbeatsAndCloseAfterTwoSilentIntervals() {
-        open("test", 0, 10, "/");
+        open(0, 10, "/");
         Duration half = Duration.ofSeconds(5);
         after(half);
         say(ClientFrames.frame(Frames.HEARTBEAT, 0, new byte[0]));
@@ -234,7 +233,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldLimitTheChannelsThatAreOpenAtOnce() {
-        open("test");
+        open();
 
         assertThat(say(2, CLOSE)).containsExactly("2 channel.close-ok");
         assertThat(say(3, new AMQImpl.Channel.Open(""))).containsExactly("3 channel.open-ok");
@@ -246,7 +245,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldConfirmTheOldestMessagesTogetherAndLaterOnesWithoutWaitingForThem() {
-        open("test");
+        open();
         say(1, new AMQImpl.Confirm.Select(true));
         for (int i = 1; i <= 6; i++) {
             publish("m" + i, true, 1);
@@ -268,7 +267,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldRunPipelinedCommandsInOrderWhileOtherChannelsGoOn() {
-        open("test");
+        open();
 
         say(
                 1,
@@ -288,7 +287,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldCloseOnlyTheChannelOfAFailedPublishAndIgnoreItsLaterCommands() {
-        open("test");
+        open();
         publish("m", false, 0);
         say(1, new AMQImpl.Queue.Purge(0, "q", false));
 
@@ -303,18 +302,21 @@ class AmqpConnectionTest {
 
     @Test
     void shouldConfirmTheCloseOfAConnectionAfterItsMessagesAreStored() {
-        open("test");
+        open();
         publish("m", false, 0);
 
         assertThat(say(0, new AMQImpl.Connection.Close(200, "", 0, 0))).isEmpty();
 
         broker.publishes.get(0).complete(STORED);
         assertThat(read()).containsExactly("0 connection.close-ok");
+        assertThat(socket.isOpen()).isTrue();
+        after(AmqpConnection.CLOSE_TIMEOUT);
+        assertThat(socket.isOpen()).isFalse();
     }
 
     @Test
     void shouldStopReadingAndSaySoWhileTheBrokerTakesNoMessages() {
-        open("test");
+        open();
         broker.pause = new CompletableFuture<>();
 
         publish("first", false, WaitingCommands.BYTES_MAX / 2);
@@ -332,7 +334,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldAnnounceAConsumerBeforeItsFirstMessageAndDivideBodies() {
-        open("test");
+        open();
         say(1, consume(Map.of("x-priority", 3)));
 
         broker.receiver.receive(List.of(broker.held("m", 5_000)));
@@ -346,7 +348,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldRefuseAnArgumentOfAConsumerThatItDoesNotHave() {
-        open("test");
+        open();
 
         assertThat(say(1, consume(Map.of("x-stream-offset", "first"))))
                 .singleElement()
@@ -356,7 +358,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldReadAcknowledgementsButTakeNoMoreMessagesWhileTheClientDoesNotRead() {
-        open("test");
+        open();
         deliver("a");
         socket.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
 
@@ -373,7 +375,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldSettleEachDeliveryOnce() {
-        open("test");
+        open();
         deliver("a", "b", "c", "d", "e");
 
         say(
@@ -389,22 +391,12 @@ class AmqpConnectionTest {
 
     @Test
     void shouldChangeOnlyThePrefetchOfTheChannelForARunningConsumer() {
-        open("test");
+        open();
         deliver();
 
         say(1, new AMQImpl.Basic.Qos(0, 7, true), new AMQImpl.Basic.Qos(0, 5, false));
 
         assertThat(free()).containsExactly(Credit.UNLIMITED, 7);
-    }
-
-    @Test
-    void shouldChangeThePrefetchOfARunningConsumerOfCelery() {
-        open("py-amqp");
-        deliver();
-
-        say(1, new AMQImpl.Basic.Qos(0, 5, false));
-
-        assertThat(free()).containsExactly(5, Credit.UNLIMITED);
     }
 
     private List<Integer> free() {
@@ -415,7 +407,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldKeepATransactionFromTheBrokerUntilItCommits() {
-        open("test");
+        open();
         deliver("a", "b");
         say(1, new AMQImpl.Tx.Select(), new AMQImpl.Basic.Ack(2, true));
         publish("dropped", false, 0);
@@ -432,7 +424,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldLimitATransaction() {
-        open("test");
+        open();
         say(1, new AMQImpl.Tx.Select());
         for (int i = 1; i < ChannelTransaction.BYTES_MAX >> 20; i++) {
             assertThat(publish("m", false, 1 << 20)).isEmpty();
@@ -444,7 +436,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldTellClientsThatTheNodeStopsAndReleaseTheirMessages() {
-        open("test");
+        open();
         deliver("a");
 
         gateway.drain();
