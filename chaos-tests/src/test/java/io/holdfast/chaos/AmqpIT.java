@@ -34,12 +34,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** RabbitMQ's Java client, with connections to different nodes. */
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AmqpIT {
     private static EmbeddedCluster cluster;
@@ -190,8 +192,11 @@ class AmqpIT {
                 .startsWith("530 NOT_ALLOWED - vhost none not found");
 
         owner.getConnection().close();
-        assertThat(errorOf(() -> other.createChannel().queueDeclarePassive(locked)))
-                .startsWith("404");
+        RunningCluster.await(
+                "the exclusive queue to go",
+                PATIENCE,
+                () -> errorOf(() -> other.createChannel().queueDeclarePassive(locked))
+                        .startsWith("404"));
     }
 
     @Test

@@ -232,6 +232,18 @@ class AmqpConnectionTest {
     }
 
     @Test
+    void shouldAnswerMethodsThatChangeNothingOnAnUnsecuredNode() {
+        open();
+
+        assertThat(say(0, new AMQImpl.Connection.UpdateSecret(LongStringHelper.asLongString("new"), "expires")))
+                .containsExactly("0 connection.update-secret-ok");
+        assertThat(say(1, new AMQImpl.Channel.Flow(true), new AMQImpl.Basic.Cancel("unknown", false)))
+                .containsExactly("1 channel.flow-ok", "1 basic.cancel-ok");
+        assertThat(say(1, new AMQImpl.Channel.Flow(false)))
+                .containsExactly("0 connection.close 540 NOT_IMPLEMENTED - active=false");
+    }
+
+    @Test
     void shouldLimitTheChannelsThatAreOpenAtOnce() {
         open();
 
