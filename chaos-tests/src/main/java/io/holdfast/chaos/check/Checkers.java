@@ -28,7 +28,8 @@ public final class Checkers {
                 new ListAppendChecker(),
                 new TableChecker(),
                 new TransactionChecker(),
-                new SubjectChecker());
+                new SubjectChecker(),
+                new AmqpChecker());
         Map<String, Checker> byOperation = new HashMap<>();
         for (Checker checker : all) {
             checker.operations().forEach(f -> byOperation.put(f, checker));

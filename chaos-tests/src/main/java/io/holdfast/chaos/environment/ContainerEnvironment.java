@@ -3,6 +3,7 @@ package io.holdfast.chaos.environment;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalGateway;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -90,6 +91,7 @@ public final class ContainerEnvironment implements Environment {
                 "  host: " + network.host(node),
                 "listen:",
                 "  kafka-port: " + LocalCluster.kafkaPort(API_PORT),
+                "  amqp-port: " + LocalGateway.AMQP.port(API_PORT),
                 "cluster:",
                 "  initial-nodes: '" + initialNodes + "'",
                 "security: insecure"));

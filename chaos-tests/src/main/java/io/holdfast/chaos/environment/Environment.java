@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.LocalGateway;
 import io.holdfast.client.ClientSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +38,12 @@ public interface Environment extends AutoCloseable {
     default String kafkaAddress(int node) {
         HostAndPort api = HostAndPort.fromString(address(node));
         return api.getHost() + ":" + LocalCluster.kafkaPort(api.getPort());
+    }
+
+    /** Address of a node for AMQP's clients. */
+    default String amqpAddress(int node) {
+        HostAndPort api = HostAndPort.fromString(address(node));
+        return api.getHost() + ":" + LocalGateway.AMQP.port(api.getPort());
     }
 
     /** A gRPC connection to a node, with the permissions of {@link #clients}. */

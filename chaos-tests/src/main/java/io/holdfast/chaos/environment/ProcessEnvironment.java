@@ -109,7 +109,9 @@ public final class ProcessEnvironment implements Environment {
     private void equip(int id) throws IOException {
         LocalNode node = cluster.node(id);
         int kafkaPort = HostAndPort.fromString(kafkaAddress(id)).getPort();
-        Map<String, String> environment = new HashMap<>(Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "" + kafkaPort));
+        int amqpPort = HostAndPort.fromString(amqpAddress(id)).getPort();
+        Map<String, String> environment = new HashMap<>(
+                Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "" + kafkaPort, "HOLDFAST_LISTEN_AMQP_PORT", "" + amqpPort));
         Files.createDirectories(node.dataDirectory());
         if (smallDiskMebibytes > 0) {
             smallDisks.put(id, new SmallDisk(node.dataDirectory(), smallDiskMebibytes));

@@ -37,6 +37,15 @@ final class ProcessScripts {
         run.awaitProgress(Scenarios.PROGRESS);
     }
 
+    static void killsHolders(Run run) throws Exception {
+        for (int round = 0; run.goesOn() || round < 2; round++) {
+            List<Integer> nodes = run.shuffled();
+            run.killHolder(nodes.get(0), nodes.get(1));
+            run.start(nodes.get(0));
+            run.awaitProgress(Scenarios.PROGRESS);
+        }
+    }
+
     static void killsWhileStarting(Run run) throws Exception {
         while (run.goesOn()) {
             int node = run.anyNode();

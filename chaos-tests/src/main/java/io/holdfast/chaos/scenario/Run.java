@@ -3,6 +3,7 @@ package io.holdfast.chaos.scenario;
 import io.holdfast.chaos.environment.Ability;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.environment.Wire;
+import io.holdfast.chaos.workload.HeldDelivery;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
@@ -29,6 +30,9 @@ import java.util.TreeSet;
 public final class Run {
     private static final Duration READY_PATIENCE = Duration.ofMinutes(3);
     private static final long NEARLY_FULL_BYTES = 6 << 20;
+
+    /** Enough for elections on a slow machine, and far less than a lease. */
+    private static final Duration RETURN_PATIENCE = Duration.ofSeconds(10);
 
     private final Environment environment;
     private final ClusterView cluster;
@@ -144,6 +148,14 @@ public final class Run {
         environment.kill(node);
         down.add(node);
         log.begin(node, "down", "kill");
+    }
+
+    /** Kills a node while its AMQP consumer holds a message. Fails unless a consumer on the other node gets it soon. */
+    void killHolder(int node, int other) throws Exception {
+        try (HeldDelivery held = new HeldDelivery(environment, node, other)) {
+            kill(node);
+            log.note(other, "returned-after-ms", held.awaitReturn(RETURN_PATIENCE).toMillis());
+        }
     }
 
     public void kill(Collection<Integer> several) throws IOException {

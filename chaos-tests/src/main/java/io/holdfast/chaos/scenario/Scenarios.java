@@ -10,6 +10,7 @@ import static io.holdfast.chaos.environment.Ability.SMALL_DISK;
 import static io.holdfast.chaos.environment.Ability.SYNCS;
 
 import io.holdfast.chaos.environment.Wire;
+import io.holdfast.chaos.workload.AmqpWorkload;
 import io.holdfast.chaos.workload.KafkaWorkload;
 import io.holdfast.chaos.workload.LogShape;
 import io.holdfast.chaos.workload.LogWorkload;
@@ -35,7 +36,12 @@ public final class Scenarios {
                     "kill",
                     "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
                     ProcessScripts::kills,
-                    PROCESSES),
+                    PROCESSES).with(AmqpWorkload::new),
+            Scenario.of(
+                    "kill-holder",
+                    "kill -9 of the node whose AMQP consumer holds a message; another consumer must get it at once",
+                    ProcessScripts::killsHolders,
+                    PROCESSES).with(AmqpWorkload::new),
             Scenario.of(
                             "secured",
                             "the same as kill, on a cluster that encrypts connections and checks users; certificates,"
@@ -43,7 +49,7 @@ public final class Scenarios {
                             ProcessScripts::killsAndRenewals,
                             PROCESSES)
                     .secured()
-                    .with(KafkaWorkload::withPassword),
+                    .with(KafkaWorkload::withPassword, AmqpWorkload::new),
             Scenario.of(
                     "kill-fast",
                     "kill -9 of a random node every one to three seconds, also while it starts",
@@ -60,7 +66,7 @@ public final class Scenarios {
                     "pause",
                     "leaders, a minority or a majority are suspended for longer than elections and leases last",
                     ProcessScripts::pauses,
-                    PROCESSES),
+                    PROCESSES).with(AmqpWorkload::new),
             Scenario.of(
                     "pause-then-kill",
                     "a suspended leader continues at the moment when its successor is killed",
@@ -79,7 +85,7 @@ public final class Scenarios {
                     "partition",
                     "a node, a leader or the metadata leader is cut off from the others, but not from clients",
                     NetworkScripts::partitions,
-                    LINKS),
+                    LINKS).with(AmqpWorkload::new),
             Scenario.of(
                     "partition-one-way",
                     "a leader can send but not receive, or receive but not send",
@@ -112,7 +118,7 @@ public final class Scenarios {
                     "power",
                     "single nodes and all nodes lose power, and with it all data that was not flushed",
                     run -> PowerScripts.power(run, false),
-                    POWER),
+                    POWER).with(AmqpWorkload::new),
             Scenario.of(
                             "partition-then-power",
                             "a leader or the metadata leader is cut off; then the same as power, with all nodes first",
@@ -257,7 +263,7 @@ public final class Scenarios {
                     PROCESSES,
                     LINKS,
                     PACKETS,
-                    POWER));
+                    POWER).with(AmqpWorkload::new));
 
     private Scenarios() {}
 

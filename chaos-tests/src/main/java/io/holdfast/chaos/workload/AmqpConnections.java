@@ -1,0 +1,62 @@
+package io.holdfast.chaos.workload;
+
+import com.google.common.net.HostAndPort;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.DefaultSaslConfig;
+import com.rabbitmq.client.impl.ForgivingExceptionHandler;
+import io.holdfast.chaos.environment.Environment;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeoutException;
+
+/** Connects RabbitMQ's Java client to the nodes. A connection that breaks stays broken, so that the history shows it. */
+final class AmqpConnections {
+    static final int TIMEOUT_MS = 10_000;
+
+    private static final int HEARTBEAT_SECONDS = 5;
+
+    private final Environment environment;
+
+    AmqpConnections(Environment environment) {
+        this.environment = environment;
+    }
+
+    Connection toAnyNode(Random random) throws IOException, TimeoutException {
+        List<Integer> nodes = environment.nodes();
+        return to(nodes.get(random.nextInt(nodes.size())));
+    }
+
+    Connection to(int node) throws IOException, TimeoutException {
+        HostAndPort address = HostAndPort.fromString(environment.amqpAddress(node));
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(address.getHost());
+        factory.setPort(address.getPort());
+        factory.setAutomaticRecoveryEnabled(false);
+        factory.setConnectionTimeout(TIMEOUT_MS);
+        factory.setChannelRpcTimeout(TIMEOUT_MS);
+        factory.setRequestedHeartbeat(HEARTBEAT_SECONDS);
+        factory.setExceptionHandler(new ForgivingExceptionHandler() {
+            @Override
+            protected void log(String message, Throwable failure) {
+                // Connections break all the time.
+            }
+        });
+        Path certificates = environment.clients().certificates();
+        if (certificates != null) {
+            JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
+                    .sslProvider(SslProvider.JDK)
+                    .trustManager(certificates.resolve("ca.crt").toFile())
+                    .keyManager(certificates.resolve("client.crt").toFile(), certificates.resolve("client.key").toFile())
+                    .build();
+            factory.useSslProtocol(tls.context());
+            factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
+        }
+        return factory.newConnection();
+    }
+}
