@@ -31,7 +31,7 @@ up() {
 }
 
 # For scripts that run other systems in turn: up_SYSTEM sets pids and servers, down_SYSTEM stops the system.
-# Holdfast also sets kafka_ports, for Kafka's clients. A cluster of each engine can run at the same time.
+# Holdfast also sets kafka_ports and amqp_ports. A cluster of each engine can run at the same time.
 up_holdfast() { up_nodes holdfast 21400; }
 down_holdfast() { down_nodes holdfast; }
 
@@ -51,6 +51,7 @@ up_nodes() {
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
   servers=127.0.0.1:$2,127.0.0.1:$(($2 + 10)),127.0.0.1:$(($2 + 20))
   kafka_ports=127.0.0.1:$(($2 + 1692)),127.0.0.1:$(($2 + 1702)),127.0.0.1:$(($2 + 1712))
+  amqp_ports=127.0.0.1:$(($2 - 1728)),127.0.0.1:$(($2 - 1718)),127.0.0.1:$(($2 - 1708))
 }
 
 down_nodes() {

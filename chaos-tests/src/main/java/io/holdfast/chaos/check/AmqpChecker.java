@@ -53,7 +53,9 @@ public final class AmqpChecker implements Checker {
             Batch batch = new Batch(value.get(0).asText(), values, event.type());
             values.forEach(one -> batches.put(one, batch));
         } else if (event.f().equals("amqp-receive") && event.type() == Type.OK) {
-            received(new Copy(value.get(0).asText(), value.get(1).asLong()), value.get(2).asBoolean());
+            received(
+                    new Copy(value.get(0).asText(), value.get(1).asLong()),
+                    value.get(2).asBoolean());
         } else if (event.f().equals("amqp-end") && event.type() == Type.OK) {
             value.forEach(queue -> ended.add(queue.asText()));
         }
@@ -88,7 +90,9 @@ public final class AmqpChecker implements Checker {
                 .toList();
         if (batch.outcome() == Type.OK) {
             missing.forEach(copy -> findings.add("lost", copy + " by " + batch.way()));
-        } else if (batch.way().equals("tx") && !missing.isEmpty() && missing.size() < ended.size() * batch.values().size()) {
+        } else if (batch.way().equals("tx")
+                && !missing.isEmpty()
+                && missing.size() < ended.size() * batch.values().size()) {
             findings.add("torn", "of " + batch.values() + ", these are missing: " + missing);
         }
     }

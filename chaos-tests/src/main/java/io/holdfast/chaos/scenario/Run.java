@@ -154,7 +154,10 @@ public final class Run {
     void killHolder(int node, int other) throws Exception {
         try (HeldDelivery held = new HeldDelivery(environment, node, other)) {
             kill(node);
-            log.note(other, "returned-after-ms", held.awaitReturn(RETURN_PATIENCE).toMillis());
+            log.note(
+                    other,
+                    "returned-after-ms",
+                    held.awaitReturn(RETURN_PATIENCE).toMillis());
         }
     }
 

@@ -33,15 +33,17 @@ public final class Scenarios {
     private static final List<Scenario> ALL = List.of(
             Scenario.of("health", "no faults: shows what fails without them", run -> run.calm(15, 20)),
             Scenario.of(
-                    "kill",
-                    "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
-                    ProcessScripts::kills,
-                    PROCESSES).with(AmqpWorkload::new),
+                            "kill",
+                            "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
+                            ProcessScripts::kills,
+                            PROCESSES)
+                    .with(AmqpWorkload::new),
             Scenario.of(
-                    "kill-holder",
-                    "kill -9 of the node whose AMQP consumer holds a message; another consumer must get it at once",
-                    ProcessScripts::killsHolders,
-                    PROCESSES).with(AmqpWorkload::new),
+                            "kill-holder",
+                            "kill -9 of the node whose AMQP consumer holds a message; another consumer must get it at once",
+                            ProcessScripts::killsHolders,
+                            PROCESSES)
+                    .with(AmqpWorkload::new),
             Scenario.of(
                             "secured",
                             "the same as kill, on a cluster that encrypts connections and checks users; certificates,"
@@ -63,10 +65,11 @@ public final class Scenarios {
                     .configured(List.of("partitions.engine: shared"))
                     .with(LogWorkload.of(LogShape.THOUSAND)),
             Scenario.of(
-                    "pause",
-                    "leaders, a minority or a majority are suspended for longer than elections and leases last",
-                    ProcessScripts::pauses,
-                    PROCESSES).with(AmqpWorkload::new),
+                            "pause",
+                            "leaders, a minority or a majority are suspended for longer than elections and leases last",
+                            ProcessScripts::pauses,
+                            PROCESSES)
+                    .with(AmqpWorkload::new),
             Scenario.of(
                     "pause-then-kill",
                     "a suspended leader continues at the moment when its successor is killed",
@@ -82,10 +85,11 @@ public final class Scenarios {
                 }
             }),
             Scenario.of(
-                    "partition",
-                    "a node, a leader or the metadata leader is cut off from the others, but not from clients",
-                    NetworkScripts::partitions,
-                    LINKS).with(AmqpWorkload::new),
+                            "partition",
+                            "a node, a leader or the metadata leader is cut off from the others, but not from clients",
+                            NetworkScripts::partitions,
+                            LINKS)
+                    .with(AmqpWorkload::new),
             Scenario.of(
                     "partition-one-way",
                     "a leader can send but not receive, or receive but not send",
@@ -115,10 +119,11 @@ public final class Scenarios {
                     run -> NetworkScripts.badWires(run, Wire.lossy(10, 10), Wire.lossy(30, 30)),
                     PACKETS),
             Scenario.of(
-                    "power",
-                    "single nodes and all nodes lose power, and with it all data that was not flushed",
-                    run -> PowerScripts.power(run, false),
-                    POWER).with(AmqpWorkload::new),
+                            "power",
+                            "single nodes and all nodes lose power, and with it all data that was not flushed",
+                            run -> PowerScripts.power(run, false),
+                            POWER)
+                    .with(AmqpWorkload::new),
             Scenario.of(
                             "partition-then-power",
                             "a leader or the metadata leader is cut off; then the same as power, with all nodes first",
@@ -257,13 +262,14 @@ public final class Scenarios {
                             SMALL_DISK)
                     .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 16MiB"),
             Scenario.of(
-                    "mix",
-                    "random kills, pauses, cuts, bad connections, losses of power and slow disks, several at a time",
-                    Scenarios::mix,
-                    PROCESSES,
-                    LINKS,
-                    PACKETS,
-                    POWER).with(AmqpWorkload::new));
+                            "mix",
+                            "random kills, pauses, cuts, bad connections, losses of power and slow disks, several at a time",
+                            Scenarios::mix,
+                            PROCESSES,
+                            LINKS,
+                            PACKETS,
+                            POWER)
+                    .with(AmqpWorkload::new));
 
     private Scenarios() {}
 

@@ -52,7 +52,9 @@ final class AmqpConnections {
             JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
                     .sslProvider(SslProvider.JDK)
                     .trustManager(certificates.resolve("ca.crt").toFile())
-                    .keyManager(certificates.resolve("client.crt").toFile(), certificates.resolve("client.key").toFile())
+                    .keyManager(
+                            certificates.resolve("client.crt").toFile(),
+                            certificates.resolve("client.key").toFile())
                     .build();
             factory.useSslProtocol(tls.context());
             factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);

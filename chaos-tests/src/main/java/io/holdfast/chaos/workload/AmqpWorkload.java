@@ -253,7 +253,12 @@ public final class AmqpWorkload extends Workload {
             } else {
                 long value = number(delivery.getBody());
                 history().invoke(process, "amqp-receive", null);
-                history().complete(process, Type.OK, "amqp-receive", List.of(queue, value, delivery.getEnvelope().isRedeliver()));
+                history()
+                        .complete(
+                                process,
+                                Type.OK,
+                                "amqp-receive",
+                                List.of(queue, value, delivery.getEnvelope().isRedeliver()));
                 received(queue).add(value);
                 open.basicAck(tag, false);
             }

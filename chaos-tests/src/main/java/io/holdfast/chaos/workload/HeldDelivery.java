@@ -48,7 +48,8 @@ public final class HeldDelivery implements AutoCloseable {
         try {
             waiting.basicAck(returnedTag.get(patience.toMillis(), TimeUnit.MILLISECONDS), false);
         } catch (TimeoutException e) {
-            throw new IOException("the delivery of a dead node has not returned within " + patience.toSeconds() + " s", e);
+            throw new IOException(
+                    "the delivery of a dead node has not returned within " + patience.toSeconds() + " s", e);
         }
         return Duration.ofNanos(System.nanoTime() - began);
     }

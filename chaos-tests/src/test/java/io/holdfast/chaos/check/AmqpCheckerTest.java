@@ -14,7 +14,8 @@ class AmqpCheckerTest {
     }
 
     private void publishInDoubt(long process, String way, long value) {
-        told.invoke(process, "amqp-publish", list(way, list(value))).info(process, "amqp-publish", list(way, list(value)));
+        told.invoke(process, "amqp-publish", list(way, list(value)))
+                .info(process, "amqp-publish", list(way, list(value)));
     }
 
     private void receive(long value, boolean isRedelivered, String... queues) {
