@@ -1,0 +1,206 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.AmqpClients.consume;
+import static io.holdfast.chaos.AmqpClients.next;
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Delivery;
+import com.rabbitmq.client.GetResponse;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Topic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Time to live, length limits, dead-letter exchanges and priorities of durable queues, with RabbitMQ's Java client. */
+@Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class AmqpBacklogIT {
+    private static EmbeddedCluster cluster;
+    private static HoldfastClient client;
+
+    private final AmqpClients amqp = new AmqpClients();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP));
+        client = cluster.connect();
+        RunningCluster.await(
+                "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
+    }
+
+    @AfterEach
+    void disconnect() {
+        amqp.close();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.passed();
+        cluster.close();
+    }
+
+    private Channel channel(int node) throws Exception {
+        Channel channel = amqp.connect(cluster.amqpAddress(node)).createChannel();
+        channel.confirmSelect();
+        return channel;
+    }
+
+    /** Its dead letters go to a queue whose name ends with "-dead". */
+    private static void declareWithDead(Channel channel, String queue, Map<String, Object> arguments)
+            throws IOException {
+        Map<String, Object> all = new HashMap<>(arguments);
+        all.putAll(Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", queue + "-dead"));
+        channel.queueDeclare(queue + "-dead", true, false, false, null);
+        channel.queueDeclare(queue, true, false, false, all);
+    }
+
+    private static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
+    }
+
+    /** Returns whether all were accepted. */
+    private static boolean publish(Channel channel, String queue, List<String> texts) throws Exception {
+        for (String text : texts) {
+            channel.basicPublish("", queue, null, text.getBytes(UTF_8));
+        }
+        return channel.waitForConfirms(PATIENCE.toMillis());
+    }
+
+    private static List<String> getAll(Channel channel, String queue) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (GetResponse got = channel.basicGet(queue, true); got != null; got = channel.basicGet(queue, true)) {
+            texts.add(new String(got.getBody(), UTF_8));
+        }
+        return texts;
+    }
+
+    /** The text and the reason. */
+    private static String death(Delivery letter) {
+        return new String(letter.getBody(), UTF_8) + " "
+                + letter.getProperties().getHeaders().get("x-first-death-reason");
+    }
+
+    @Test
+    void shouldSendEachKindOfDeadLetterToTheExchangeAndCreateNoTopic() throws Exception {
+        Channel channel = channel(1);
+        declareWithDead(channel, "kinds", Map.of("x-max-length", 2, "x-delivery-limit", 1));
+        BlockingQueue<Delivery> dead = consume(channel(2), "kinds-dead", true);
+
+        publish(channel, "kinds", List.of("a", "b", "c"));
+        assertThat(channel.messageCount("kinds")).isEqualTo(2);
+        assertThat(death(next(dead))).isEqualTo("a maxlen");
+        channel.basicReject(channel.basicGet("kinds", false).getEnvelope().getDeliveryTag(), false);
+        assertThat(death(next(dead))).isEqualTo("b rejected");
+        for (int i = 0; i < 2; i++) {
+            channel.basicReject(channel.basicGet("kinds", false).getEnvelope().getDeliveryTag(), true);
+        }
+        assertThat(death(next(dead))).isEqualTo("c delivery_limit");
+        channel.basicPublish(
+                "", "kinds", new AMQP.BasicProperties.Builder().expiration("50").build(), "d".getBytes(UTF_8));
+
+        assertThat(death(next(dead))).isEqualTo("d expired");
+        assertThat(client.topics().list()).extracting(Topic::name).noneMatch(name -> name.matches("kinds.*dlq.*"));
+    }
+
+    @Test
+    void shouldKeepOnlyRejectedMessagesThatTheExchangeRoutesNowhere() throws Exception {
+        Channel channel = channel(2);
+        channel.queueDeclare("lost", true, false, false, Map.of("x-dead-letter-exchange", "none", "x-max-length", 1));
+        for (int i = 0; i < 3; i++) {
+            publish(channel, "lost", List.of("dropped", "rejected " + i));
+            channel.basicReject(channel.basicGet("lost", false).getEnvelope().getDeliveryTag(), false);
+        }
+
+        RunningCluster.await(
+                "the dead letters",
+                PATIENCE,
+                () -> client.queueGroups().describe("lost", "declared").partitions().stream()
+                        .allMatch(partition -> partition.error() == null && partition.floor() == 6));
+
+        assertThat(client.deadLetters("lost", "declared").list())
+                .extracting(letter -> new String(letter.record().value(), UTF_8))
+                .containsExactly("rejected 0", "rejected 1", "rejected 2");
+    }
+
+    @Test
+    void shouldRefuseExactlyWhatDoesNotFitOfABurst() throws Exception {
+        Channel channel = channel(3);
+        declareWithDead(channel, "full", Map.of("x-max-length", 7, "x-overflow", "reject-publish-dlx"));
+
+        assertThat(publish(channel, "full", numbers(0, 20))).isFalse();
+
+        assertThat(getAll(channel, "full")).isEqualTo(numbers(0, 7));
+        BlockingQueue<Delivery> dead = consume(channel, "full-dead", true);
+        for (String text : numbers(7, 20)) {
+            assertThat(death(next(dead))).isEqualTo(text + " maxlen");
+        }
+    }
+
+    /** Whether a waiting consumer gets a message in time depends on the machine; SweepTest has that case. */
+    @Test
+    void shouldKeepNoMessageWithATimeToLiveOfZero() throws Exception {
+        Channel channel = channel(1);
+        channel.queueDeclare("zero", true, false, false, Map.of("x-message-ttl", 0));
+
+        publish(channel, "zero", numbers(0, 3));
+
+        assertThat(channel.messageCount("zero")).isZero();
+        assertThat(getAll(channel, "zero")).isEmpty();
+    }
+
+    @Test
+    void shouldDeliverByPriority() throws Exception {
+        Channel channel = channel(2);
+        channel.queueDeclare("ranks", true, false, false, Map.of("x-max-priority", 100));
+        channel.basicPublish("", "ranks", null, "none".getBytes(UTF_8));
+        for (int priority : List.of(1, 100, 50, 255)) {
+            channel.basicPublish(
+                    "",
+                    "ranks",
+                    new AMQP.BasicProperties.Builder().priority(priority).build(),
+                    Integer.toString(priority).getBytes(UTF_8));
+        }
+        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+
+        assertThat(getAll(channel, "ranks")).containsExactly("100", "255", "50", "1", "none");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void shouldLoseNoDelayedMessageWhenTheLeaderStops() throws Exception {
+        declareWithDead(channel(1), "delay", Map.of("x-message-ttl", 2000));
+        int leader = cluster.leaderOf(client, "delay", 0);
+        Channel channel = channel(1 + leader % 3);
+        List<String> texts = numbers(0, 8000);
+        assertThat(publish(channel, "delay", texts)).isTrue();
+        BlockingQueue<Delivery> dead = consume(channel, "delay-dead", false);
+        Set<String> arrived = new HashSet<>(Set.of(new String(next(dead).getBody(), UTF_8)));
+
+        cluster.stop(leader);
+
+        while (arrived.size() < texts.size()) {
+            arrived.add(new String(next(dead).getBody(), UTF_8));
+        }
+        assertThat(arrived).isEqualTo(Set.copyOf(texts));
+    }
+}
