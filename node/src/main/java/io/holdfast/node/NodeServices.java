@@ -59,6 +59,7 @@ final class NodeServices {
     private final LogServices log;
     private final Router router;
     private final SubjectServices subjects;
+    private final Broker broker;
     private final RunningGateways gateways;
 
     NodeServices(NodeFoundation base, NodeGroups groups, ClusterState state, Steps steps) throws IOException {
@@ -110,7 +111,7 @@ final class NodeServices {
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
         Broker.Queues queues = startDeclaredQueues(node, base, security, queueGroups, deadLetters, steps);
-        Broker broker = steps.started("broker", new Broker(node, queues, router, bus, operations::call));
+        broker = steps.started("broker", new Broker(node, queues, router, bus, operations::call));
         GatewayContext gateway = new GatewayContext(node, operations, consumerGroups, router, broker, log.writer());
         Logins logins = security.logins();
         gateways = steps.started(
@@ -148,6 +149,7 @@ final class NodeServices {
     /** Refuses new writes from now on, so that clients send them to other nodes. Stores the accepted messages of subjects first. */
     void drain() {
         gateways.drain();
+        broker.drain();
         router.drain();
         subjects.drain();
         log.drain();

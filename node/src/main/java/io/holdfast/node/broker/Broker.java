@@ -18,6 +18,7 @@ import io.holdfast.v1.ErrorReason;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -25,6 +26,8 @@ import java.util.function.Supplier;
 public final class Broker implements BrokerSession.Opener, AutoCloseable {
     /** Credentials expire without a change of the metadata. */
     private static final long PERIOD_MS = 5_000;
+
+    private static final long DRAIN_SECONDS_MAX = 5;
 
     final BrokerParts parts;
     final NodeConsumers consumers;
@@ -112,6 +115,14 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
                 session.revoke(unknown);
             }
         }
+    }
+
+    /** Refuses new commits, and blocks for at most 5 s until the running ones have ended. An open transaction would hold its queues. */
+    public void drain() {
+        parts.transactions()
+                .drain()
+                .completeOnTimeout(null, DRAIN_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.node.pubsub.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.router.Router;
 import io.holdfast.v1.AbortTransactionRequest;
 import io.holdfast.v1.CommitTransactionRequest;
 import io.holdfast.v1.OpenTransactionalIdRequest;
@@ -41,6 +42,7 @@ final class NodeTransactions {
     private final Deque<Id> free = new ArrayDeque<>();
     private final Deque<CompletableFuture<Id>> borrowers = new ArrayDeque<>();
     private int ids;
+    private @Nullable CompletableFuture<Void> drained;
 
     /** Belongs to its borrower. */
     private static final class Id {
@@ -73,6 +75,9 @@ final class NodeTransactions {
     }
 
     private synchronized CompletableFuture<Id> borrow() {
+        if (drained != null) {
+            return CompletableFuture.failedFuture(Router.stopping());
+        }
         if (!free.isEmpty()) {
             return CompletableFuture.completedFuture(free.pop());
         }
@@ -90,8 +95,23 @@ final class NodeTransactions {
         CompletableFuture<Id> next = borrowers.poll();
         if (next == null) {
             free.push(id);
+            endDrainIfIdle();
         } else {
             next.completeAsync(() -> id, node.executor());
+        }
+    }
+
+    /** Refuses further transactions. Completes when the earlier ones have ended. */
+    synchronized CompletableFuture<Void> drain() {
+        CompletableFuture<Void> ended = drained == null ? new CompletableFuture<>() : drained;
+        drained = ended;
+        endDrainIfIdle();
+        return ended;
+    }
+
+    private void endDrainIfIdle() {
+        if (drained != null && free.size() == ids) {
+            drained.complete(null);
         }
     }
 

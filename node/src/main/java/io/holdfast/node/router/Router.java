@@ -151,7 +151,7 @@ public final class Router implements AutoCloseable {
         }
     }
 
-    static Refusal stopping() {
+    public static Refusal stopping() {
         return Refusal.later(
                 ErrorReason.ERROR_REASON_UNAVAILABLE, "use another node: this one is stopping", Duration.ofMillis(100));
     }
