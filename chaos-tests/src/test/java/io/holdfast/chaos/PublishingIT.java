@@ -13,13 +13,12 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
-import io.holdfast.v1.DeclareNamespaceRequest;
-import io.holdfast.v1.DeleteNamespaceRequest;
-import io.holdfast.v1.ExchangeServiceGrpc.ExchangeServiceBlockingStub;
-import java.util.concurrent.LinkedBlockingQueue;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.v1.DeclareNamespaceRequest;
+import io.holdfast.v1.DeleteNamespaceRequest;
 import io.holdfast.v1.ExchangeServiceGrpc;
+import io.holdfast.v1.ExchangeServiceGrpc.ExchangeServiceBlockingStub;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishToExchangeRequest;
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +55,8 @@ class PublishingIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, RunningCluster.NATS, "limits.node-in-flight=2MiB"));
+        cluster = EmbeddedCluster.startWith(
+                3, List.of(RunningCluster.AMQP, RunningCluster.NATS, "limits.node-in-flight=2MiB"));
         client = cluster.connect();
         RunningCluster.await(
                 "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
@@ -94,8 +95,8 @@ class PublishingIT {
         return channel;
     }
 
-    private static boolean confirmed(Channel channel, String exchange, String key, BasicProperties properties, String text)
-            throws Exception {
+    private static boolean confirmed(
+            Channel channel, String exchange, String key, BasicProperties properties, String text) throws Exception {
         channel.confirmSelect();
         channel.basicPublish(exchange, key, properties, text.getBytes(UTF_8));
         return channel.waitForConfirms(PATIENCE.toMillis());
@@ -162,7 +163,8 @@ class PublishingIT {
     @Test
     void shouldLetADeadLetterCircleOnlyWhileAClientRejectsIt() throws Exception {
         Channel channel = channel(1);
-        String work = logged(channel, "work", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "wait"));
+        String work =
+                logged(channel, "work", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "wait"));
         String wait = logged(channel, "wait", Map.of("x-message-ttl", 1, "x-dead-letter-exchange", "again"));
         channel.exchangeDeclare("again", "fanout");
         channel.queueBind(wait, "again", "");
@@ -184,7 +186,8 @@ class PublishingIT {
     @Test
     void shouldKeepNamespacesApartAndEndTheConnectionsOfADeletedOne() throws Exception {
         ExchangeServiceBlockingStub exchanges = ExchangeServiceGrpc.newBlockingStub(cluster.channel(1));
-        exchanges.declareNamespace(DeclareNamespaceRequest.newBuilder().setName("tenant").build());
+        exchanges.declareNamespace(
+                DeclareNamespaceRequest.newBuilder().setName("tenant").build());
         Channel tenant = amqp.connect(cluster.amqpAddress(1), factory -> factory.setVirtualHost("tenant"))
                 .createChannel();
         BlockingQueue<ShutdownSignalException> signals = new LinkedBlockingQueue<>();
@@ -194,7 +197,8 @@ class PublishingIT {
         root.queueBind(queue, "amq.topic", "tenant.#");
 
         confirmed(tenant, "amq.topic", "tenant.news", null, "private");
-        exchanges.deleteNamespace(DeleteNamespaceRequest.newBuilder().setName("tenant").build());
+        exchanges.deleteNamespace(
+                DeleteNamespaceRequest.newBuilder().setName("tenant").build());
 
         assertThat(drain(root, queue)).isEmpty();
         assertThat(AmqpClients.describe(next(signals))).startsWith("320").contains("'tenant' was deleted");
@@ -208,10 +212,14 @@ class PublishingIT {
                 channel,
                 "short",
                 Map.of(
-                        "x-max-length", 2,
-                        "x-overflow", "reject-publish-dlx",
-                        "x-dead-letter-exchange", "",
-                        "x-dead-letter-routing-key", spilled));
+                        "x-max-length",
+                        2,
+                        "x-overflow",
+                        "reject-publish-dlx",
+                        "x-dead-letter-exchange",
+                        "",
+                        "x-dead-letter-routing-key",
+                        spilled));
         channel.confirmSelect();
 
         for (int i = 0; i < 5; i++) {
@@ -315,8 +323,7 @@ class PublishingIT {
         LogServiceGrpc.newBlockingStub(cluster.channel(3))
                 .publish(PublishRequest.newBuilder()
                         .setTopic("shop")
-                        .addRecords(
-                                Record.newBuilder().setSubject("shop.new").setValue(ByteString.copyFromUtf8("log")))
+                        .addRecords(Record.newBuilder().setSubject("shop.new").setValue(ByteString.copyFromUtf8("log")))
                         .build());
         got.add(text(next(deliveries)));
 
@@ -398,7 +405,8 @@ class PublishingIT {
         do {
             for (int i = 0; i < 50; i++) {
                 sent.add("" + sent.size());
-                publisher.basicPublish("", queue, null, sent.get(sent.size() - 1).getBytes(UTF_8));
+                publisher.basicPublish(
+                        "", queue, null, sent.get(sent.size() - 1).getBytes(UTF_8));
             }
             publisher.waitForConfirmsOrDie(PATIENCE.toMillis());
         } while (stopping.isAlive() && sent.size() < 20_000);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.google.common.net.HostAndPort;
+import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultSaslConfig;
 import io.holdfast.chaos.AmqpClients;
@@ -502,6 +503,60 @@ class GatewaysIT {
                     .isEqualTo("permitted");
             administrator.queueDelete(scene.name);
         }
+    }
+
+    @Test
+    void shouldCheckEachWayOfAMessageThroughExchanges() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        String subject = scene.name + ".a";
+        client.topics().create(scene.name, 1, 1);
+        client.topics().update(scene.name, config -> config.subjects(subject));
+        Login login = newUser(scene);
+        List<Permission> toSubject =
+                List.of(new Permission(login.user(), Action.PUBLISH, ResourceType.SUBJECT, subject));
+        client.security()
+                .grant(List.of(
+                        new Permission(login.user(), Action.PUBLISH, ResourceType.TOPIC, "own"),
+                        new Permission(login.user(), Action.PUBLISH, ResourceType.EXCHANGE, "/*")));
+        try (AmqpClients amqp = new AmqpClients()) {
+            Channel administrator = channel(amqp, login, Login.ADMINISTRATOR, Login.PASSWORD);
+            administrator.exchangeDeclare(scene.name, "fanout");
+            administrator.exchangeBind("amq.topic", scene.name, "");
+            var user = channel(amqp, login, login.user(), Login.PASSWORD).getConnection();
+            BasicProperties own =
+                    new BasicProperties.Builder().userId(login.user()).build();
+            BasicProperties forged = own.builder().userId(Login.ADMINISTRATOR).build();
+            BasicProperties copied =
+                    own.builder().headers(Map.of("BCC", List.of("other"))).build();
+
+            assertThat(AmqpClients.errorOf(() -> publish(user.createChannel(), "", "own", forged)))
+                    .startsWith("406");
+            assertThat(AmqpClients.errorOf(() -> publish(user.createChannel(), "", "own", copied)))
+                    .startsWith("403");
+            assertThat(AmqpClients.errorOf(() -> publish(user.createChannel(), "amq.topic", subject, own)))
+                    .startsWith("403");
+            Channel channel = user.createChannel();
+            publish(channel, scene.name, subject, own);
+            client.security().grant(toSubject);
+            publish(channel, "amq.topic", subject, own);
+            publish(channel, scene.name, subject, own);
+            client.security().revoke(toSubject);
+
+            assertThat(AmqpClients.errorOf(() -> publish(channel, "amq.topic", subject, own)))
+                    .startsWith("403");
+            assertThat(administrator
+                            .queueDeclare(scene.name, true, false, false, null)
+                            .getMessageCount())
+                    .isEqualTo(2);
+            administrator.queueDelete(scene.name);
+        }
+    }
+
+    private static void publish(Channel channel, String exchange, String key, BasicProperties properties)
+            throws Exception {
+        channel.confirmSelect();
+        channel.basicPublish(exchange, key, properties, new byte[0]);
+        channel.waitForConfirmsOrDie(RunningCluster.PATIENCE.toMillis());
     }
 
     @Test

@@ -55,12 +55,11 @@ class NodeTransactionsTest {
             if (name.equals(COMMIT) && !failuresOfCommits.isEmpty()) {
                 return CompletableFuture.failedFuture(Refusal.of(failuresOfCommits.remove(), "no"));
             }
-            Object response =
-                    switch (name) {
-                        case OPEN -> OpenTransactionalIdResponse.getDefaultInstance();
-                        case COMMIT -> CommitTransactionResponse.getDefaultInstance();
-                        default -> AbortTransactionResponse.getDefaultInstance();
-                    };
+            Object response = switch (name) {
+                case OPEN -> OpenTransactionalIdResponse.getDefaultInstance();
+                case COMMIT -> CommitTransactionResponse.getDefaultInstance();
+                default -> AbortTransactionResponse.getDefaultInstance();
+            };
             return CompletableFuture.completedFuture((R) response);
         }
     }
