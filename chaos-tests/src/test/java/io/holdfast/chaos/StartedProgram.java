@@ -8,12 +8,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 
-/** A program that runs beside a test, and what it prints. Closing it kills the program. */
+/** A program that runs beside a test, and what it prints. Closing it kills the program, and those that it has started. */
 record StartedProgram(Process process, Path outputFile) implements AutoCloseable {
     /**
      * Skips the test if the program is not installed.
@@ -64,6 +65,8 @@ record StartedProgram(Process process, Path outputFile) implements AutoCloseable
 
     @Override
     public void close() {
+        List<ProcessHandle> started = process.descendants().toList();
         process.destroyForcibly().onExit().join();
+        started.forEach(ProcessHandle::destroyForcibly);
     }
 }

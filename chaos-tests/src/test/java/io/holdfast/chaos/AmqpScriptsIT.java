@@ -1,0 +1,76 @@
+package io.holdfast.chaos;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.holdfast.client.HoldfastClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Celery, pika and amqplib with their default settings. Each program in {@code amqp-clients} runs on RabbitMQ first, which shows that it
+ * expects the right things, and then on two of three nodes. {@code -Dholdfast.python=} names another Python, with other versions.
+ */
+@Tag("slow")
+class AmqpScriptsIT {
+    private static final Path PROGRAMS = Path.of("amqp-clients").toAbsolutePath();
+    private static final String PYTHON = System.getProperty("holdfast.python", "/usr/bin/python3");
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void shouldServeCelery() throws Exception {
+        runOnBoth(python("celery"));
+    }
+
+    @Test
+    void shouldServePika() throws Exception {
+        runOnBoth(python("pika"));
+    }
+
+    @Test
+    void shouldServeAmqplib() throws Exception {
+        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/amqp-clients");
+
+        runOnBoth(List.of("node", PROGRAMS.resolve("amqplib.mjs").toString()));
+    }
+
+    private List<String> python(String library) throws Exception {
+        String need = "apt-get install python3-" + library;
+        try (StartedProgram check =
+                StartedProgram.start(new ProcessBuilder(PYTHON, "-c", "import " + library), folder, need)) {
+            assumeTrue(check.process().waitFor() == 0, "needs " + need);
+        }
+        return List.of(PYTHON, "-B", PROGRAMS.resolve(library + "_client.py").toString());
+    }
+
+    private void runOnBoth(List<String> program) throws Exception {
+        try (RabbitServer rabbit = RabbitServer.start(folder)) {
+            run(program, rabbit.address(), rabbit.address());
+        }
+        try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP))) {
+            try (HoldfastClient client = cluster.connect()) {
+                RunningCluster.await(
+                        "feature level 2",
+                        RunningCluster.PATIENCE,
+                        () -> client.cluster().describe().featureLevel() >= 2);
+            }
+            run(program, cluster.amqpAddress(1), cluster.amqpAddress(2));
+            cluster.passed();
+        }
+    }
+
+    private void run(List<String> program, String first, String second) throws IOException {
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of(first, second));
+        try (StartedProgram client = StartedProgram.start(new ProcessBuilder(command), folder, program.get(0))) {
+            client.await("(?m)^passed$");
+        }
+    }
+}

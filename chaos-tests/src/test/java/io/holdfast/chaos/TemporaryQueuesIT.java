@@ -1,0 +1,172 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.AmqpClients.consume;
+import static io.holdfast.chaos.AmqpClients.next;
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.Delivery;
+import io.holdfast.client.HoldfastClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Temporary queues whose publishers and consumers are on other nodes. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class TemporaryQueuesIT {
+    private static EmbeddedCluster cluster;
+
+    private final AmqpClients amqp = new AmqpClients();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, "temporary.queue-memory=4MiB"));
+        try (HoldfastClient client = cluster.connect()) {
+            RunningCluster.await(
+                    "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
+        }
+    }
+
+    @AfterEach
+    void disconnect() {
+        amqp.close();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.passed();
+        cluster.close();
+    }
+
+    private Channel channel(int node) throws Exception {
+        Channel channel = amqp.connect(cluster.amqpAddress(node)).createChannel();
+        channel.confirmSelect();
+        return channel;
+    }
+
+    private static String declare(Channel channel) throws IOException {
+        return channel.queueDeclare("", false, false, true, null).getQueue();
+    }
+
+    private static void awaitNothingLeft() {
+        for (int node : List.of(1, 2, 3)) {
+            RunningCluster.await(
+                    "no queues, bytes and link entries on node " + node,
+                    PATIENCE,
+                    () -> Stream.of("queues", "bytes", "link_entries")
+                            .allMatch(name -> cluster.metric(node, "holdfast_temporary_" + name) == 0));
+        }
+    }
+
+    @Test
+    @Order(1)
+    void shouldPassMessagesInOrderFromOneNodeThroughAnotherToAThird() throws Exception {
+        String queue = declare(channel(1));
+        Channel publisher = channel(2);
+        Channel consumer = channel(3);
+        consumer.basicQos(50);
+        BlockingQueue<Delivery> deliveries = consume(consumer, queue, false);
+
+        for (int i = 0; i < 2_000; i++) {
+            publisher.basicPublish("", queue, null, Integer.toString(i).getBytes(UTF_8));
+        }
+
+        for (int i = 0; i < 2_000; i++) {
+            Delivery delivery = next(deliveries);
+            assertThat(delivery.getBody()).asString(UTF_8).isEqualTo(Integer.toString(i));
+            consumer.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
+        }
+        assertThat(publisher.waitForConfirms(PATIENCE.toMillis())).isTrue();
+        consumer.close();
+        awaitNothingLeft();
+    }
+
+    @Test
+    @Order(2)
+    void shouldRefuseMessagesBeyondTheMemoryOfAQueue() throws Exception {
+        String queue = declare(channel(1));
+        Channel publisher = channel(2);
+
+        for (int i = 0; i < 10; i++) {
+            publisher.basicPublish("", queue, null, new byte[512 << 10]);
+        }
+
+        assertThat(publisher.waitForConfirms(PATIENCE.toMillis())).isFalse();
+        assertThat(cluster.metric(1, "holdfast_temporary_refused_memory_total")).isEqualTo(3);
+        assertThat(publisher.queueDelete(queue).getMessageCount()).isEqualTo(7);
+        awaitNothingLeft();
+    }
+
+    @Test
+    @Order(3)
+    @Tag("slow")
+    void shouldKeepNothingOfTenThousandQueuesThatCameAndWent() throws Exception {
+        List<Callable<Void>> clients = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            Channel declaring = channel(i % 3 + 1);
+            Connection using = amqp.connect(cluster.amqpAddress(i % 2 + 1));
+            clients.add(() -> {
+                for (int round = 0; round < 200; round++) {
+                    useOnce(declare(declaring), using);
+                }
+                return null;
+            });
+        }
+
+        ExecutorService threads = Executors.newFixedThreadPool(clients.size());
+        try {
+            for (Future<Void> client : threads.invokeAll(clients)) {
+                client.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+
+        awaitNothingLeft();
+    }
+
+    private static void useOnce(String queue, Connection connection) throws Exception {
+        try (Channel channel = connection.createChannel()) {
+            BlockingQueue<Delivery> deliveries = consume(channel, queue, false);
+            channel.basicPublish("", queue, null, new byte[100]);
+            next(deliveries);
+        }
+    }
+
+    @Test
+    @Order(4)
+    void shouldReturnHeldMessagesAndCancelConsumersWhenTheOtherNodeStops() throws Exception {
+        Channel staying = channel(1);
+        Channel leaving = channel(3);
+        String remaining = declare(staying);
+        String vanishing = declare(leaving);
+        BlockingQueue<String> cancelled = new LinkedBlockingQueue<>();
+        String tag = staying.basicConsume(vanishing, (ignored, delivery) -> {}, cancelled::add);
+        staying.basicPublish("", remaining, null, new byte[1]);
+        next(consume(leaving, remaining, false));
+        BlockingQueue<Delivery> returned = consume(staying, remaining, false);
+
+        cluster.stop(3);
+
+        assertThat(next(returned).getEnvelope().isRedeliver()).isTrue();
+        assertThat(next(cancelled)).isEqualTo(tag);
+    }
+}
