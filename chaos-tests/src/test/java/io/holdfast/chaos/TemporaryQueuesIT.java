@@ -41,7 +41,9 @@ class TemporaryQueuesIT {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, "temporary.queue-memory=4MiB"));
         try (HoldfastClient client = cluster.connect()) {
             RunningCluster.await(
-                    "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
+                    "feature level 2",
+                    PATIENCE,
+                    () -> client.cluster().describe().featureLevel() >= 2);
         }
     }
 

@@ -217,7 +217,10 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
             consumers.clear();
         }
         failed.forEach(answer -> answer.completeExceptionally(unavailable().withUnknownOutcome()));
-        sinks.forEach(sink -> sink.ended(unavailable()));
+        // For a client, the queue is gone. Its connection and its other consumers are sound.
+        Refusal gone = Refusal.of(
+                ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND, unavailable().message());
+        sinks.forEach(sink -> sink.ended(gone));
         acknowledged(0);
     }
 

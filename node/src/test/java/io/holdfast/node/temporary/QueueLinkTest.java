@@ -114,7 +114,7 @@ class QueueLinkTest {
 
         assertThat(near.bodies()).containsExactly("a", "b", "c");
         assertThat(near.messages).allMatch(held -> held.deliveryCount() == 2);
-        assertThat(far.ends).containsExactly(ErrorReason.ERROR_REASON_UNAVAILABLE);
+        assertThat(far.ends).containsExactly(ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND);
         assertThat(reason(lost)).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE);
         assertThat(synced).isCompleted();
         assertThat(far.cancel()).isCompleted();
