@@ -1,0 +1,143 @@
+package io.holdfast.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** No exchange, binding or declaration takes a user further than its permissions do. */
+class ExchangePermissionsIT extends HealthyCluster {
+    private static final AtomicInteger USERS = new AtomicInteger();
+
+    private static HttpCaller administrator;
+
+    private final String name = "user" + USERS.incrementAndGet();
+    private final HttpCaller user = newUser(name, List.of());
+
+    @BeforeAll
+    static void start() throws IOException {
+        shareSecured(1, List.of());
+        administrator = newUser("boss", List.of("administrator"));
+    }
+
+    private static HttpCaller newUser(String name, List<String> roles) {
+        client.security().createUser(name, null, roles);
+        return HttpCaller.trusting(cluster)
+                .with("Authorization", "Bearer " + client.security().createApiKey(name, "", null).secret());
+    }
+
+    private static HttpCaller.Answer post(HttpCaller caller, String path, String json) {
+        return caller.post(1, path, json.replace('\'', '"'));
+    }
+
+    private static void prepare(String path, String json) {
+        HttpCaller.Answer answer = post(administrator, path, json);
+        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
+    }
+
+    /** @param permission as {@code ACTION TYPE RESOURCE} */
+    private void grant(String permission) {
+        String[] words = permission.split(" ", -1);
+        prepare(
+                "/v1/permissions:grant",
+                "{'permissions': [{'grantee': '%s', 'action': '%s', 'resourceType': '%s', 'resource': '%s'}]}"
+                        .formatted(name, words[0], words[1].toUpperCase(Locale.ROOT), words[2]));
+    }
+
+    /** The request is refused for each of these permissions in turn, and succeeds with the last. */
+    private void assertNeeds(String path, String json, String... permissions) {
+        for (String permission : permissions) {
+            HttpCaller.Answer refused = post(user, path, json);
+            assertThat(refused.status()).as(refused.response().body()).isEqualTo(403);
+            assertThat(refused.json().get("detail").asText().replace("'", "")).endsWith("may not " + permission);
+            grant(permission);
+        }
+        HttpCaller.Answer answer = post(user, path, json);
+        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
+    }
+
+    @Test
+    void shouldNotOpenAForeignTopicToAQueueWithItsName() {
+        client.topics().create("salaries", 1, 1);
+
+        assertNeeds(
+                "/v1/queues",
+                "{'declaration': {'name': 'salaries', 'durable': true}}",
+                "create topic salaries",
+                "consume topic salaries",
+                "create group declared");
+        assertNeeds("/v1/exchanges:publish", "{'routingKey': 'salaries'}", "publish topic salaries");
+        assertNeeds("/v1/queues/salaries:purge", "{}", "consume group declared");
+    }
+
+    @Test
+    void shouldAskForBothEndsOfABinding() {
+        prepare("/v1/queues", "{'declaration': {'name': 'listener', 'autoDelete': true}}");
+
+        assertNeeds(
+                "/v1/bindings",
+                "{'source': 'amq.topic', 'queue': 'listener', 'key': 'orders.#'}",
+                "consume exchange /amq.topic",
+                "consume subject orders.>",
+                "consume subject orders",
+                "publish topic listener");
+    }
+
+    @Test
+    void shouldAskForWhereRestsAndDeadLettersGo() {
+        assertNeeds(
+                "/v1/exchanges",
+                "{'exchange': {'name': 'front', 'type': 'direct', 'arguments': {'alternate-exchange': 'rest'}}}",
+                "create exchange /front",
+                "consume exchange /front",
+                "publish exchange /rest");
+        assertNeeds(
+                "/v1/queues",
+                "{'declaration': {'name': 'retry', 'arguments': {'x-dead-letter-exchange': ''}}}",
+                "create topic retry",
+                "consume topic retry",
+                "publish topic *");
+    }
+
+    @Test
+    void shouldAskForTheDeadLetterExchangeOfAnyGroup() {
+        client.topics().create("jobs", 1, 1);
+
+        assertNeeds(
+                "/v1/topics/jobs/queueGroups",
+                "{'name': 'workers', 'config': {'deadLetterExchange': {'exchange': 'failed'}}}",
+                "consume topic jobs",
+                "create group workers",
+                "publish exchange /failed");
+        grant("alter group workers");
+        String other = "{\"deadLetterExchange\": {\"exchange\": \"other\"}}";
+        assertThat(user.send("PATCH", 1, "/v1/topics/jobs/queueGroups/workers", "application/json", other)
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void shouldShowAndChangeOnlyWhatTheUserMay() {
+        prepare("/v1/namespaces", "{'name': 'shop'}");
+        prepare("/v1/namespaces", "{'name': 'shop.eu'}");
+        for (String namespace : List.of("shop", "shop.eu")) {
+            prepare("/v1/queues", "{'declaration': {'namespace': '" + namespace + "', 'name': 'q', 'autoDelete': true}}");
+            prepare("/v1/bindings", "{'namespace': '" + namespace + "', 'source': 'amq.direct', 'queue': 'q'}");
+        }
+        grant("describe exchange shop/*");
+        grant("describe topic _ns.shop.*");
+
+        for (String list : List.of("exchanges", "queues", "bindings")) {
+            assertThat(user.get(1, "/v1/" + list).json().findValuesAsText("namespace")).containsOnly("shop");
+        }
+        assertThat(user.get(1, "/v1/namespaces").json().get("names")).hasToString("[\"shop\"]");
+        for (String path : List.of("namespaces/shop", "queues/q?namespace=shop", "queues/none", "exchanges/none")) {
+            assertThat(user.send("DELETE", 1, "/v1/" + path, "", "").status()).as(path).isEqualTo(403);
+        }
+        assertThat(post(user, "/v1/namespaces", "{'name': 'mine'}").status()).isEqualTo(403);
+    }
+}
