@@ -36,7 +36,7 @@ final class ExchangeChanges {
     ExchangeChanges(NodeContext node, Topology topology) {
         this.access = node.access();
         this.topology = topology;
-        this.changes = new TopologyChanges(node);
+        this.changes = topology.changes();
     }
 
     CompletableFuture<Exchange> declare(RequestContext context, Exchange asked, boolean isPlanOnly) {

@@ -48,7 +48,7 @@ final class ExchangeOperations {
 
     ExchangeOperations(NodeContext node, Topology topology, ExchangeChanges exchanges, QueueChanges queues) {
         this.headers = node.headers();
-        this.namespaces = new NamespaceChanges(node);
+        this.namespaces = new NamespaceChanges(node, topology);
         this.exchanges = exchanges;
         this.queues = queues;
         this.lists = new TopologyLists(node, topology, queues);

@@ -24,9 +24,9 @@ final class NamespaceChanges {
     private final AccessControl access;
     private final TopologyChanges changes;
 
-    NamespaceChanges(NodeContext node) {
+    NamespaceChanges(NodeContext node, Topology topology) {
         this.access = node.access();
-        this.changes = new TopologyChanges(node);
+        this.changes = topology.changes();
     }
 
     CompletableFuture<Boolean> declare(RequestContext context, String name) {

@@ -53,7 +53,7 @@ final class QueueChanges {
         this.node = node;
         this.access = node.access();
         this.topology = topology;
-        this.changes = new TopologyChanges(node);
+        this.changes = topology.changes();
         this.logged = logged;
         this.temporary = temporary;
     }

@@ -26,9 +26,9 @@ final class QueueRemoval {
     private final TopologyChanges changes;
     private volatile boolean isStopped;
 
-    QueueRemoval(NodeContext node) {
+    QueueRemoval(NodeContext node, TopologyChanges changes) {
         this.node = node;
-        this.changes = new TopologyChanges(node);
+        this.changes = changes;
     }
 
     /** @param queues of one namespace; at least one */

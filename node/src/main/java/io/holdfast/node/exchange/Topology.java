@@ -24,6 +24,7 @@ public final class Topology implements AutoCloseable {
     private final NodeContext node;
     private final MetadataRefresh refresh;
     private final QueueHosts hosts;
+    private final TopologyChanges changes;
     private final QueueRemoval removal;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Runnable watcher = this::announceIfChanged;
@@ -44,7 +45,8 @@ public final class Topology implements AutoCloseable {
         this.node = node;
         this.refresh = new MetadataRefresh(node.state(), node.metadata(), node.executor());
         this.hosts = new QueueHosts(node.state());
-        this.removal = new QueueRemoval(node);
+        this.changes = new TopologyChanges(node);
+        this.removal = new QueueRemoval(node, changes);
         this.announced = view();
         node.state().watch(watcher);
     }
@@ -106,6 +108,10 @@ public final class Topology implements AutoCloseable {
 
     QueueHosts hosts() {
         return hosts;
+    }
+
+    TopologyChanges changes() {
+        return changes;
     }
 
     QueueRemoval removal() {

@@ -2,6 +2,7 @@ package io.holdfast.node.exchange;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
@@ -27,6 +28,7 @@ final class TopologyChanges {
     private static final long UNANSWERED_PAUSE_MS = 50;
 
     private final NodeContext node;
+    private final SharedCall<Void> spreads = new SharedCall<>(this::spreadCurrent);
 
     TopologyChanges(NodeContext node) {
         this.node = node;
@@ -48,6 +50,20 @@ final class TopologyChanges {
                     : run.decide();
         }
         return step instanceof Step.Done ? run.decide() : run.take(step);
+    }
+
+    /** Completes when all reachable nodes have what was committed before the call. Concurrent changes share the work. It never fails. */
+    private CompletableFuture<Void> spread() {
+        return spreads.ask()
+                .exceptionally(noLeader -> null)
+                .completeOnTimeout(null, SPREAD_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Idle followers would hear of a commit only with a later heartbeat. A read of the current metadata sends one to all at once. */
+    private CompletableFuture<Void> spreadCurrent() {
+        return node.metadata()
+                .current(SPREAD_MAX)
+                .thenCompose(image -> node.metadata().appliedEverywhere(image.version(), SPREAD_MAX));
     }
 
     private final class Run<T> {
@@ -72,11 +88,7 @@ final class TopologyChanges {
 
         CompletableFuture<T> take(Step<T> step) {
             if (step instanceof Step.Last<T> last) {
-                return submit(
-                        last.command(),
-                        reply -> node.metadata()
-                                .appliedEverywhere(reply.getIndex(), SPREAD_MAX)
-                                .thenApply(ok -> last.result().apply(reply)));
+                return submit(last.command(), reply -> spread().thenApply(ok -> last.result().apply(reply)));
             }
             return step instanceof Step.First<T> first
                     ? submit(first.command(), reply -> decide())
