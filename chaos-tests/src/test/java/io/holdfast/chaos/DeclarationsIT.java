@@ -107,7 +107,9 @@ class DeclarationsIT {
         String declaration = "{'declaration': {'namespace': 'shop/eu', 'name': 'a b', 'durable': true,"
                 + " 'arguments': {'x-max-length': 5, 'x-overflow': 'reject-publish'}}}";
         String topic = post("/v1/queues", declaration).at("/queue/logged/topic").asText();
-        post("/v1/bindings", "{'namespace': 'shop/eu', 'source': 'events', 'queue': 'a b', 'arguments': {'paid': false}}");
+        post(
+                "/v1/bindings",
+                "{'namespace': 'shop/eu', 'source': 'events', 'queue': 'a b', 'arguments': {'paid': false}}");
         String queue = "/v1/queues/a%20b?namespace=shop/eu";
 
         JsonNode published = post(
@@ -119,9 +121,14 @@ class DeclarationsIT {
                         .at("/queue/declaration/arguments/x-overflow/text")
                         .asText())
                 .isEqualTo("reject-publish");
-        assertThat(http.send("DELETE", 2, queue + "&ifEmpty=true", "", "").json().get("reason").asText())
+        assertThat(http.send("DELETE", 2, queue + "&ifEmpty=true", "", "")
+                        .json()
+                        .get("reason")
+                        .asText())
                 .isEqualTo("IN_USE");
-        assertThat(post("/v1/queues/a%20b:purge", "{'namespace': 'shop/eu'}").get("purged").asLong())
+        assertThat(post("/v1/queues/a%20b:purge", "{'namespace': 'shop/eu'}")
+                        .get("purged")
+                        .asLong())
                 .isEqualTo(1);
         assertThat(topics()).contains(topic);
 
@@ -138,7 +145,8 @@ class DeclarationsIT {
             for (String rest : List.of("'key': ''", "'key': 'a.b'", "'arguments': {'n': 1}")) {
                 post(
                         "/v1/bindings",
-                        "{'namespace': '" + namespace + "', 'source': 'amq.direct', 'exchange': 'amq.match', " + rest + "}");
+                        "{'namespace': '" + namespace + "', 'source': 'amq.direct', 'exchange': 'amq.match', " + rest
+                                + "}");
             }
         }
 
@@ -180,7 +188,9 @@ class DeclarationsIT {
 
         channel.queueDeclare("existing", true, false, false, null);
 
-        assertThat(next(consume(channel, "existing", true)).getBody()).asString(UTF_8).isEqualTo("earlier");
+        assertThat(next(consume(channel, "existing", true)).getBody())
+                .asString(UTF_8)
+                .isEqualTo("earlier");
         channel.queueDelete("existing");
         assertThat(topics()).contains("existing");
         assertThat(list("queueGroups", "").findValuesAsText("topic")).doesNotContain("existing");
@@ -189,13 +199,16 @@ class DeclarationsIT {
     @Test
     void shouldReachAnyGroupByItsName() throws Exception {
         client.topics().create("native", 1, 3);
-        client.queueGroups().create("native", "workers", QueueGroupConfig.builder().build());
+        client.queueGroups()
+                .create("native", "workers", QueueGroupConfig.builder().build());
         send("native", "job");
         Channel channel = channel(3);
 
         channel.queueDeclare("native::workers", true, false, false, null);
 
-        assertThat(next(consume(channel, "native::workers", true)).getBody()).asString(UTF_8).isEqualTo("job");
+        assertThat(next(consume(channel, "native::workers", true)).getBody())
+                .asString(UTF_8)
+                .isEqualTo("job");
         assertThat(names("queues")).doesNotContain("native::workers");
         assertThat(errorOf(() -> channel.queueDelete("native::workers"))).startsWith("406");
     }
@@ -244,7 +257,8 @@ class DeclarationsIT {
             int asked = node;
             assertThat(errorOf(() -> channel(asked).queueDeclare("mine", true, true, false, null)))
                     .startsWith("405");
-            assertThat(errorOf(() -> channel(asked).queueBind("mine", "amq.direct", ""))).startsWith("405");
+            assertThat(errorOf(() -> channel(asked).queueBind("mine", "amq.direct", "")))
+                    .startsWith("405");
             assertThat(errorOf(() -> channel(asked).queueDelete("mine"))).startsWith("405");
         }
 

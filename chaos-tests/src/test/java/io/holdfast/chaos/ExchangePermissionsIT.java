@@ -27,7 +27,10 @@ class ExchangePermissionsIT extends HealthyCluster {
     private static HttpCaller newUser(String name, List<String> roles) {
         client.security().createUser(name, null, roles);
         return HttpCaller.trusting(cluster)
-                .with("Authorization", "Bearer " + client.security().createApiKey(name, "", null).secret());
+                .with(
+                        "Authorization",
+                        "Bearer "
+                                + client.security().createApiKey(name, "", null).secret());
     }
 
     private static HttpCaller.Answer post(HttpCaller caller, String path, String json) {
@@ -125,18 +128,23 @@ class ExchangePermissionsIT extends HealthyCluster {
         prepare("/v1/namespaces", "{'name': 'shop'}");
         prepare("/v1/namespaces", "{'name': 'shop.eu'}");
         for (String namespace : List.of("shop", "shop.eu")) {
-            prepare("/v1/queues", "{'declaration': {'namespace': '" + namespace + "', 'name': 'q', 'autoDelete': true}}");
+            prepare(
+                    "/v1/queues",
+                    "{'declaration': {'namespace': '" + namespace + "', 'name': 'q', 'autoDelete': true}}");
             prepare("/v1/bindings", "{'namespace': '" + namespace + "', 'source': 'amq.direct', 'queue': 'q'}");
         }
         grant("describe exchange shop/*");
         grant("describe topic _ns.shop.*");
 
         for (String list : List.of("exchanges", "queues", "bindings")) {
-            assertThat(user.get(1, "/v1/" + list).json().findValuesAsText("namespace")).containsOnly("shop");
+            assertThat(user.get(1, "/v1/" + list).json().findValuesAsText("namespace"))
+                    .containsOnly("shop");
         }
         assertThat(user.get(1, "/v1/namespaces").json().get("names")).hasToString("[\"shop\"]");
         for (String path : List.of("namespaces/shop", "queues/q?namespace=shop", "queues/none", "exchanges/none")) {
-            assertThat(user.send("DELETE", 1, "/v1/" + path, "", "").status()).as(path).isEqualTo(403);
+            assertThat(user.send("DELETE", 1, "/v1/" + path, "", "").status())
+                    .as(path)
+                    .isEqualTo(403);
         }
         assertThat(post(user, "/v1/namespaces", "{'name': 'mine'}").status()).isEqualTo(403);
     }

@@ -63,6 +63,34 @@ class FixtureWriterTest {
         }
     }
 
+    /** Declarations in a checkpoint and in the log after it, and their backup. */
+    @Test
+    void writeDeclarations() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("declared"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level < 2) {
+                    return;
+                }
+                StoredDeclarations declarations = new StoredDeclarations(client);
+                declarations.writeFirst();
+                node.stop(PATIENCE);
+                cluster.start(PATIENCE);
+                declarations.writeSecond();
+                Path fixtures = Path.of("src/test/resources/level-" + level);
+                zip(backUp(node), fixtures.resolve("declared-backup.zip"));
+                node.kill();
+                zip(node.dataDirectory(), fixtures.resolve("ratis-declared.zip"));
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     @Test
     void writeMoved() throws Exception {
         write("ratis", "moved");

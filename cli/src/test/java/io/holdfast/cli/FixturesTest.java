@@ -10,6 +10,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -90,6 +91,33 @@ class FixturesTest {
             assertThat(StoredState.values(client, StoredLargeEntries.TOPIC))
                     .containsExactlyElementsOf(Stream.concat(StoredLargeEntries.VALUES.stream(), Stream.of("new"))
                             .toList());
+        }
+    }
+
+    @Test
+    void shouldOpenDeclarationsFromACheckpointAndTheLog() throws Exception {
+        try (Node node = OneNode.start(unzip(2, "ratis-declared"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredDeclarations declarations = new StoredDeclarations(client);
+            declarations.assertDeclarations();
+            declarations.assertPermission();
+        }
+    }
+
+    @Test
+    void shouldRestoreDeclarationsOnlyAfterAnUpgrade() throws Exception {
+        Path backup = unzip(2, "declared-backup");
+
+        try (Node node = OneNode.start(unzip(1, "shared-stopped"), host, "partitions.engine=shared");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            assertThatThrownBy(() -> client.exchanges().declare(QueueDeclaration.of("early")))
+                    .hasMessageContainingAll("needs feature level 2", "run holdfast cluster upgrade");
+            assertThat(client.exchanges().namespaces()).isEmpty();
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
+
+            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+
+            new StoredDeclarations(client).assertDeclarations();
         }
     }
 

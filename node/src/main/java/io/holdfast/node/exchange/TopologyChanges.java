@@ -88,7 +88,9 @@ final class TopologyChanges {
 
         CompletableFuture<T> take(Step<T> step) {
             if (step instanceof Step.Last<T> last) {
-                return submit(last.command(), reply -> spread().thenApply(ok -> last.result().apply(reply)));
+                return submit(
+                        last.command(),
+                        reply -> spread().thenApply(ok -> last.result().apply(reply)));
             }
             return step instanceof Step.First<T> first
                     ? submit(first.command(), reply -> decide())
