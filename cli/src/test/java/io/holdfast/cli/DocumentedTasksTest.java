@@ -61,6 +61,12 @@ class DocumentedTasksTest {
     }
 
     @Test
+    void shouldRunTheCommandsForExchanges() throws Exception {
+        Files.writeString(folder.resolve("definitions.json"), "{\"queues\": [{\"name\": \"moved\"}]}");
+        assertThat(run("amqp.md", "topic list")).isGreaterThan(10);
+    }
+
+    @Test
     void shouldRunTheBenchmarks() throws Exception {
         assertThat(run("performance.md", "topic list")).isGreaterThan(4);
     }
@@ -77,6 +83,7 @@ class DocumentedTasksTest {
             run("holdfast apply -f cluster.yaml", node);
             assertThat(client.queueGroups().list("orders")).hasSize(1);
             assertThat(client.consumerGroups().list()).hasSize(1);
+            assertThat(client.exchanges().bindings("/")).hasSize(1);
         }
     }
 
@@ -127,6 +134,7 @@ class DocumentedTasksTest {
     private void run(String line, EmbeddedNode node) throws IOException {
         Path settings = folder.resolve("cluster.yaml");
         ShellLine command = ShellLine.of(line.replace("cluster.yaml", settings.toString())
+                .replace("definitions.json", folder.resolve("definitions.json").toString())
                 .replace("/backups", folder.toString())
                 .replaceFirst("--at \\S+", "--at " + beforeTheBackups)
                 .replace("--partitions 32", "--partitions 2") // for speed
