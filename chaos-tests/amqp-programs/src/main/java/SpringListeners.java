@@ -168,14 +168,16 @@ public class SpringListeners {
 
     private static void listen(RabbitTemplate template) throws InterruptedException {
         template.convertAndSend("spring.events", "order.eu.audit", "checked");
-        template.invoke(channel -> { // only the messages of one channel have an order
-            IntStream.range(0, ORDERS)
-                    .forEach(number -> channel.convertAndSend("spring.events", "order.eu", "order " + number, message -> {
-                        message.getMessageProperties().setHeader("number", number);
-                        return message;
-                    }));
-            return null;
-        });
+        template.invoke(
+                channel -> { // only the messages of one channel have an order
+                    IntStream.range(0, ORDERS)
+                            .forEach(number ->
+                                    channel.convertAndSend("spring.events", "order.eu", "order " + number, message -> {
+                                        message.getMessageProperties().setHeader("number", number);
+                                        return message;
+                                    }));
+                    return null;
+                });
         List<Object> orders = next("orders", ORDERS);
         print(
                 "first orders out of place",
@@ -318,16 +320,19 @@ public class SpringListeners {
         connections.setPublisherReturns(true);
         RabbitTemplate template = new RabbitTemplate(connections);
         template.setMandatory(true);
-        for (String[] address : new String[][] {
-            {"spring.events", "late.audit"}, {"spring.events", "unbound"}, {"spring.missing", "any"}
-        }) {
+        for (String[] address :
+                new String[][] {{"spring.events", "late.audit"}, {"spring.events", "unbound"}, {"spring.missing", "any"}
+                }) {
             CorrelationData sent = new CorrelationData();
             template.convertAndSend(address[0], address[1], "text", sent);
             boolean isAck =
                     sent.getFuture().get(PATIENCE_MS, TimeUnit.MILLISECONDS).ack();
             print(
                     "confirm",
-                    isAck + (sent.getReturned() == null ? "" : " " + sent.getReturned().getReplyText()));
+                    isAck
+                            + (sent.getReturned() == null
+                                    ? ""
+                                    : " " + sent.getReturned().getReplyText()));
         }
         connections.destroy();
     }
