@@ -175,10 +175,15 @@ class QueueBacklogTest {
                         .deadLetterExchange(null)
                         .build());
         run(0, exported, "apply -f -");
+        assertThat(config("all")).isEqualTo(before);
+
+        client.topics().delete("all");
+        run(0, "", "backup restore " + backups + " --topic all");
         run(0, "", "backup restore " + backups + " --topic all=copy");
 
-        assertThat(List.of(config("all"), config("copy")))
-                .allSatisfy(after -> assertThat(after.toBuilder().start(null).build())
-                        .isEqualTo(before.toBuilder().start(null).build()));
+        assertThat(config("all")).isEqualTo(before);
+        assertThat(config("copy"))
+                .as("a copy sends nothing to the queues of the original")
+                .isEqualTo(before.toBuilder().deadLetterExchange(null).build());
     }
 }
