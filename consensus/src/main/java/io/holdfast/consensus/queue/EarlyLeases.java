@@ -114,10 +114,10 @@ final class EarlyLeases {
         }
         long allowed = partition.ask(table -> {
             QueueState state = table.state(claim.groupId);
-            return state == null
+            return state == null || (!entry.exhausts(claim.groupId) && state.hasReady(entry.nowMs(), entry.endOfLog()))
                     ? 0
                     : RecordSelector.allowedEarly(
-                            state, policy, claim.member, from - entry.endOfLog(), entry.nowMs(), entry.endOfLog());
+                            state, policy, claim.member, from - entry.endOfLog() + entry.chosenCount(claim.groupId));
         });
         long count = Math.min(allowed, claim.terms.recordsMax());
         if (count <= 0) {

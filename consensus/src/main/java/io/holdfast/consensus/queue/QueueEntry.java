@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.CommandQueue;
 import io.holdfast.consensus.queue.QueueRequest.Acquire;
@@ -13,9 +14,13 @@ import io.holdfast.internal.v1.QueueResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one Raft entry: turns requests into operations, and the results of the operations into answers. One thread at a time. */
@@ -31,6 +36,10 @@ final class QueueEntry {
     /** Requests that must be decided after this entry, because it starts or resets their group, or moves its cursor; by group. */
     private final Map<Long, List<Acquire>> postponed = new HashMap<>();
 
+    /** How many records the entry leases from those that exist, by group. */
+    private final Map<Long, Long> chosenCounts = new HashMap<>();
+    /** Groups whose last record the entry leases. */
+    private final Set<Long> exhausted = new HashSet<>();
     /** Requests for which there are no records now. */
     private final List<Acquire> unserved = new ArrayList<>();
 
@@ -110,6 +119,15 @@ final class QueueEntry {
     /** Whether this entry already assigns the group's available records. */
     boolean hasDecidedAbout(long groupId) {
         return choices.containsKey(groupId) || postponed.containsKey(groupId);
+    }
+
+    /** Whether the entry leases all records that the group has ready, if the group delivers them by offset. */
+    boolean exhausts(long groupId) {
+        return exhausted.contains(groupId);
+    }
+
+    long chosenCount(long groupId) {
+        return chosenCounts.getOrDefault(groupId, 0L);
     }
 
     long nowMs() {
@@ -199,14 +217,41 @@ final class QueueEntry {
             return;
         }
         long leaseMs = policy.leaseMs(acquire.terms().leaseMs());
+        chosenCounts.merge(acquire.groupId(), (long) chosen.size(), Long::sum);
+        CompletableFuture<List<LeasedRecord>> answer =
+                leaseMs == KeptLeases.LEASE_MS && last == endOfLog - 1 ? withRest(acquire, chosen) : acquire.result();
         propose(
                 QueueOperation.newBuilder()
                         .setGroupId(acquire.groupId())
                         .setAcquire(RecordSelector.acquire(acquire.member(), leaseMs, chosen))
                         .build(),
-                new Proposed(
-                        result -> acquire.result().complete(leased(chosen, leaseMs, result)),
-                        acquire.result()::completeExceptionally));
+                new Proposed(result -> answer.complete(leased(chosen, leaseMs, result)), answer::completeExceptionally));
+    }
+
+    /**
+     * Lets a request that has got the last records also get those that this entry appends. Otherwise a steady stream would stay one entry
+     * behind forever, once it is behind.
+     *
+     * @return the future for the chosen records
+     */
+    private CompletableFuture<List<LeasedRecord>> withRest(Acquire acquire, List<Chosen> chosen) {
+        AcquireTerms terms = acquire.terms();
+        long bytes = chosen.stream()
+                .mapToLong(one -> RecordCache.size(one.found().record()))
+                .sum();
+        Acquire rest = new Acquire(
+                acquire.groupId(),
+                acquire.member(),
+                new AcquireTerms(terms.recordsMax() - chosen.size(), terms.bytesMax() - bytes, terms.leaseMs()),
+                acquire.early(),
+                new CompletableFuture<>());
+        unserved.add(rest);
+        exhausted.add(acquire.groupId());
+        CompletableFuture<List<LeasedRecord>> first = new CompletableFuture<>();
+        first.thenCombine(rest.result(), (some, more) -> acquire.result()
+                        .complete(Stream.concat(some.stream(), more.stream()).toList()))
+                .exceptionally(failure -> acquire.result().completeExceptionally(FutureFailures.of(failure)));
+        return first;
     }
 
     private void open(Acquire acquire, QueuePolicy policy) {

@@ -87,20 +87,18 @@ final class RecordSelector {
 
     /**
      * How many of the records that are currently being appended can be leased to a member at once. Zero unless the group accepts all records, in
-     * any order, and has no other record ready. Call it under the lock that guards the state.
+     * any order. The group must have no other record ready. Call it under the lock that guards the state.
      *
      * @param promised number of records that the same entry already leases to the group's members, possibly including this one. They count
      *     against both limits
      */
-    static long allowedEarly(
-            QueueState state, QueuePolicy policy, String member, long promised, long clockMs, long endOfLog) {
+    static long allowedEarly(QueueState state, QueuePolicy policy, String member, long promised) {
         if (policy.isKeyed()
                 || policy.isSelective()
                 || policy.holdsSuspect(state, member)
                 || policy.isExclusive()
                 || policy.isPrioritized()
                 || policy.paused()
-                || state.hasReady(clockMs, endOfLog)
                 || state.runs().size() >= Candidates.RUNS_MAX
                 || state.dead().pendingCount() > DEAD_PENDING_MAX) {
             return 0;

@@ -84,6 +84,19 @@ class KeptLeasesTest {
     }
 
     @Test
+    void shouldGetTheRecordsThatTheSameEntryAppendsAfterTheLastOnesWithinAllLimits() {
+        queues.inFlightMax = 7;
+        queues.partition.append("");
+        queues.partition.waiting.addAll(List.of("", "", ""));
+        assertThat(offsets(queues.coordinator.acquire(GROUP, FEED, terms(3), true)))
+                .containsExactly(0L, 1L, 2L);
+
+        queues.partition.waiting.addAll(List.of("", "", "", "", ""));
+        assertThat(offsets(queues.coordinator.acquire(GROUP, FEED, terms(10), true)))
+                .containsExactly(3L, 4L, 5L, 6L);
+    }
+
+    @Test
     void shouldGetASuspectRecordBesideOthers() {
         queues.failuresMax = 2;
         queues.partition.append("", "");

@@ -192,7 +192,8 @@ final class Turns {
 
     private void acquire(Taker taker) {
         taker.isBusy = true;
-        after(source.acquire(taker.seat.member, taker.terms(), !taker.isEnding), (records, failure) -> {
+        boolean early = taker.request.getMode() != TakeMode.TAKE_MODE_GET;
+        after(source.acquire(taker.seat.member, taker.terms(), early), (records, failure) -> {
             if (!records.isEmpty() || failure != null) {
                 finish(taker, records, failure);
             } else if (++taker.inVain > IN_VAIN_MAX) {
