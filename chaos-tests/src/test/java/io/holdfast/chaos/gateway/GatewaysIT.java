@@ -32,6 +32,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -501,6 +503,28 @@ class GatewaysIT {
             assertThat(administrator.basicGet(scene.name, true).getBody())
                     .asString(UTF_8)
                     .isEqualTo("permitted");
+            administrator.queueDelete(scene.name);
+        }
+    }
+
+    @Test
+    void shouldEndAnAmqpConsumerThatLosesItsPermission() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        Login login = newUser(scene);
+        Permission topic = new Permission(login.user(), Action.CONSUME, ResourceType.TOPIC, scene.name);
+        client.security()
+                .grant(List.of(topic, new Permission(login.user(), Action.CONSUME, ResourceType.GROUP, "declared")));
+        try (AmqpClients amqp = new AmqpClients()) {
+            Channel administrator = channel(amqp, login, Login.ADMINISTRATOR, Login.PASSWORD);
+            administrator.queueDeclare(scene.name, true, false, false, null);
+            Channel user = channel(amqp, login, login.user(), Login.PASSWORD);
+            BlockingQueue<String> errors = new LinkedBlockingQueue<>();
+            user.addShutdownListener(signal -> errors.add(AmqpClients.describe(signal)));
+            AmqpClients.consume(user, scene.name, false);
+
+            client.security().revoke(List.of(topic));
+
+            assertThat(AmqpClients.next(errors)).startsWith("403 ACCESS_REFUSED");
             administrator.queueDelete(scene.name);
         }
     }

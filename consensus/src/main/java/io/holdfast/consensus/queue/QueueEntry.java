@@ -225,7 +225,8 @@ final class QueueEntry {
                         .setGroupId(acquire.groupId())
                         .setAcquire(RecordSelector.acquire(acquire.member(), leaseMs, chosen))
                         .build(),
-                new Proposed(result -> answer.complete(leased(chosen, leaseMs, result)), answer::completeExceptionally));
+                new Proposed(
+                        result -> answer.complete(leased(chosen, leaseMs, result)), answer::completeExceptionally));
     }
 
     /**
@@ -248,8 +249,11 @@ final class QueueEntry {
         unserved.add(rest);
         exhausted.add(acquire.groupId());
         CompletableFuture<List<LeasedRecord>> first = new CompletableFuture<>();
-        first.thenCombine(rest.result(), (some, more) -> acquire.result()
-                        .complete(Stream.concat(some.stream(), more.stream()).toList()))
+        first.thenCombine(
+                        rest.result(),
+                        (some, more) -> acquire.result()
+                                .complete(Stream.concat(some.stream(), more.stream())
+                                        .toList()))
                 .exceptionally(failure -> acquire.result().completeExceptionally(FutureFailures.of(failure)));
         return first;
     }

@@ -6,6 +6,7 @@ import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.Demand;
 import io.holdfast.consensus.queue.KeptLeases;
 import io.holdfast.consensus.queue.LeasedRecord;
+import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
 import io.holdfast.internal.v1.Attendance;
@@ -53,6 +54,9 @@ final class Desk {
         CompletableFuture<Map<Integer, RollCallResponse>> rollCall();
 
         boolean isGone(String member);
+
+        /** Releases the leases of the feeds that have gone. */
+        CompletableFuture<Void> releaseGone(ReplicaQueues queues);
 
         CompletableFuture<?> lastConsumerLeft();
     }
@@ -252,7 +256,11 @@ final class Desk {
         isCallingRoll = true;
         seats.all().forEach(seat -> seat.isReconciled = false);
         turns.end((seat, take) -> true);
+        // After a restart, the messages of the earlier process come before later ones.
+        CompletableFuture<Void> released =
+                barrier().thenCompose(ok -> node.releaseGone(replica.queues())).exceptionally(leftToTheSweep -> null);
         node.rollCall()
+                .thenCombine(released, (answers, ok) -> answers)
                 .thenAccept(answers -> serial.run(() -> {
                     answers.forEach(this::answered);
                     isCallingRoll = false;
@@ -310,7 +318,7 @@ final class Desk {
     // ---- the partition
 
     private CompletableFuture<?> barrier() {
-        return GrpcFutures.outsideRequest(() -> Serial.caught(replica::barrier));
+        return GrpcFutures.outsideRequest(() -> Serial.caught(replica::quietBarrier));
     }
 
     private boolean isExclusive() {

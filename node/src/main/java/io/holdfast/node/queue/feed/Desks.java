@@ -2,6 +2,7 @@ package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
@@ -31,6 +32,10 @@ import org.slf4j.LoggerFactory;
 final class Desks {
     private static final Logger LOG = LoggerFactory.getLogger(Desks.class);
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A node that has missed one ping may be there again. If it is not, deliveries wait so long. */
+    private static final Duration SILENT_NODE_TIMEOUT = Duration.ofMillis(250);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeContext node;
@@ -141,7 +146,6 @@ final class Desks {
                     .build();
             Map<Integer, RollCallResponse> answers = new ConcurrentHashMap<>();
             return CompletableFuture.allOf(state.image().nodes().keySet().stream()
-                            .filter(id -> id == state.nodeId() || !state.isDown(id))
                             .map(id -> ask(id, request).thenAccept(answer -> answers.put(id, answer)))
                             .toArray(CompletableFuture[]::new))
                     .handle((ok, someFailed) -> answers); // a feed that was missed attends within seconds
@@ -150,7 +154,7 @@ final class Desks {
         private CompletableFuture<RollCallResponse> ask(int id, RollCallRequest request) {
             return GrpcFutures.outsideRequest(() -> Serial.caught(() -> node.forwarder()
                     .runOn(
-                            node.ownRequest().withDeadline(ROLL_CALL_TIMEOUT),
+                            node.ownRequest().withDeadline(state.isDown(id) ? SILENT_NODE_TIMEOUT : ROLL_CALL_TIMEOUT),
                             id,
                             () -> CompletableFuture.completedFuture(ownFeeds.apply(request)),
                             channel ->
@@ -160,6 +164,11 @@ final class Desks {
         @Override
         public boolean isGone(String member) {
             return gone.isGone(member);
+        }
+
+        @Override
+        public CompletableFuture<Void> releaseGone(ReplicaQueues replica) {
+            return gone.release(replica);
         }
 
         /**

@@ -32,7 +32,7 @@ public final class Feed {
     static final long NOBODY = -1;
 
     /** A call waits this long for a leader. Settlements are repeated even after that. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final long BYTES_IN_FLIGHT = 2 << 20;
     private static final long BYTES_PER_TAKE_MIN = 64 << 10;

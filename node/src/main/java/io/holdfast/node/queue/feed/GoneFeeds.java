@@ -5,16 +5,13 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.KeptLeases;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.LeasedRange;
 import io.holdfast.node.metadata.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which feeds have gone with their node, and releases their leases in the partitions that this node leads. A process that has
@@ -23,12 +20,10 @@ import org.slf4j.LoggerFactory;
 final class GoneFeeds {
     static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
-    private static final Logger LOG = LoggerFactory.getLogger(GoneFeeds.class);
-
     private final ClusterState state;
     private final LongSupplier nanoTime;
     private final Map<Integer, Long> silentSince = new ConcurrentHashMap<>();
-    private final Set<Release> releasing = ConcurrentHashMap.newKeySet();
+    private final Map<Release, CompletableFuture<Void>> releasing = new ConcurrentHashMap<>();
 
     private record Release(GroupId partition, KeptLeases.Holder holder) {}
 
@@ -69,7 +64,7 @@ final class GoneFeeds {
             ReplicaQueues queues = replica.queues();
             try {
                 if (queues.isActive() && queues.leads()) {
-                    sweep(queues);
+                    release(queues);
                 }
             } catch (Refusal closedMeanwhile) {
                 // The next leader continues.
@@ -77,19 +72,30 @@ final class GoneFeeds {
         }
     }
 
-    private void sweep(ReplicaQueues queues) {
-        KeptLeases kept = queues.coordinator().kept();
-        for (KeptLeases.Holder holder : kept.holders()) {
-            Release release = new Release(queues.group(), holder);
-            if (!isGone(holder.member()) || releasing.contains(release)) {
-                continue;
-            }
-            List<LeasedRange> leases = kept.leasesOf(holder, List.of());
-            if (!leases.isEmpty() && releasing.add(release)) {
-                LOG.debug("{}: releasing the leases of {}, which has gone", queues.group(), holder.member());
-                kept.left(holder);
-                kept.release(holder.groupId(), leases, false).whenComplete((ok, failure) -> releasing.remove(release));
-            }
+    /** Releases the leases of gone feeds in one partition that this node leads. */
+    CompletableFuture<Void> release(ReplicaQueues queues) {
+        return CompletableFuture.allOf(queues.coordinator().kept().holders().stream()
+                .filter(holder -> isGone(holder.member()))
+                .map(holder -> release(queues, holder))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> release(ReplicaQueues queues, KeptLeases.Holder holder) {
+        Release release = new Release(queues.group(), holder);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> begun = releasing.putIfAbsent(release, done);
+        if (begun != null) {
+            return begun;
         }
+        KeptLeases kept = queues.coordinator().kept();
+        Serial.caught(() -> queues.whenActive().thenCompose(ok -> {
+                    kept.left(holder);
+                    return kept.release(holder.groupId(), kept.leasesOf(holder, List.of()), false);
+                }))
+                .whenComplete((ok, failure) -> { // after a failure, the next sweep tries again
+                    releasing.remove(release);
+                    done.complete(null);
+                });
+        return done;
     }
 }

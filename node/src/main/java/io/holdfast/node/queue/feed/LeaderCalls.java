@@ -2,6 +2,7 @@ package io.holdfast.node.queue.feed;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
@@ -16,19 +17,30 @@ import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.SettleResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Sends calls about queue groups to the leaders of the partitions, on this or another node, on the node's own behalf. Any thread. */
 final class LeaderCalls implements Leaders {
     /** Longer than a take waits. A leader that is paused answers no sooner. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Set<ErrorReason> PASSING = Set.of(
+            ErrorReason.ERROR_REASON_NOT_LEADER,
+            ErrorReason.ERROR_REASON_UNAVAILABLE,
+            ErrorReason.ERROR_REASON_DEADLINE_EXPIRED);
 
     private final NodeContext node;
     private final Desks desks;
@@ -70,21 +82,42 @@ final class LeaderCalls implements Leaders {
     }
 
     CompletableFuture<QueueCounts> count(CountQueueRequest request) {
-        return at(
+        return untilAnswered(() -> at(
                 request.getGroupId(),
                 request.getPartition(),
                 context -> desks.count(request),
-                channel -> QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request));
+                channel -> QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request)));
     }
 
+    /** A purge that is repeated with the same id has no further effect. */
     CompletableFuture<Long> purge(PurgePartitionRequest request) {
-        return at(
+        return untilAnswered(() -> at(
                 request.getGroupId(),
                 request.getPartition(),
                 context -> queues.purge(request),
                 channel -> GrpcFutures.map(
                         QueueNodeServiceGrpc.newFutureStub(channel).purgePartition(request),
-                        PurgePartitionResponse::getRecords));
+                        PurgePartitionResponse::getRecords)));
+    }
+
+    /** Repeats a call whose leader has changed or failed, because the consumers' protocols have no error that asks for a retry. */
+    private <T> CompletableFuture<T> untilAnswered(Supplier<CompletableFuture<T>> call) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        attempt(call, System.nanoTime() + Feed.PATIENCE.toNanos(), answer);
+        return answer;
+    }
+
+    private <T> void attempt(Supplier<CompletableFuture<T>> call, long deadlineNanos, CompletableFuture<T> answer) {
+        call.get().whenComplete((value, failure) -> {
+            if (failure == null) {
+                answer.complete(value);
+            } else if (PASSING.contains(Errors.refusal(failure).reason()) && System.nanoTime() - deadlineNanos < 0) {
+                Timer.of(node.timer(), node.executor())
+                        .schedule(() -> attempt(call, deadlineNanos, answer), RETRY_NANOS);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+        });
     }
 
     private <T> CompletableFuture<T> at(
