@@ -35,7 +35,8 @@ final class RabbitDefinitions {
             "Holdfast has no federation. Run a shovel on a RabbitMQ node, with Holdfast's AMQP address at one end";
 
     /** A file of Holdfast can be JSON too, but its first section has another name. */
-    private static final Pattern START = Pattern.compile("\\s*\\{(?!\\s*\"(topics|consumer-groups|namespaces)\")");
+    private static final Pattern START =
+            Pattern.compile("\\s*(//.*\\s*){0,20}+\\{(?!\\s*\"(topics|consumer-groups|namespaces)\")");
 
     private static final Pattern SECTION = Pattern.compile(
             "\"(rabbit(mq)?_version\"\\s*:|(vhosts|users|policies|parameters|queues|exchanges|bindings)\"\\s*:\\s*\\[)");
@@ -60,7 +61,7 @@ final class RabbitDefinitions {
     private final Map<String, String> defaultQueueTypes = new HashMap<>();
     private final Set<Name> queuesLeftOut = new HashSet<>();
     private final Set<Name> exchangesLeftOut = new HashSet<>();
-    /** Whether the file is of one virtual host. Its entries then name none. */
+    /** Whether the file is of one virtual host. Its queues, exchanges and bindings then name none. */
     private final boolean isSingle;
     /** The one namespace to read; null for all. */
     private final @Nullable String only;
@@ -92,7 +93,8 @@ final class RabbitDefinitions {
             String line =
                     e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
             String cause = e.getOriginalMessage()
-                    .replaceFirst("(?s)( \\((start marker|of type|for \\w+ starting)|: was expecting \\().*", "");
+                    .replaceFirst(
+                            "(?s)( \\((start marker|of type|for \\w+ starting)|: was expecting \\(|: enable `).*", "");
             throw new ConfigException(name + line + ": not valid JSON: " + cause);
         }
     }
@@ -103,9 +105,17 @@ final class RabbitDefinitions {
                 && Stream.of("queues", "exchanges", "bindings")
                         .flatMap(section -> file.list(section).stream())
                         .noneMatch(entry -> entry.has("vhost"));
-        this.only = namespace == null && isSingle
-                ? file.text("original_vhost_name", ExchangeAdmin.DEFAULT_NAMESPACE)
-                : namespace;
+        this.only = namespace == null && isSingle ? file.text("original_vhost_name", hostOfPolicies(file)) : namespace;
+    }
+
+    /** Version 3 names a single virtual host only there. */
+    private static String hostOfPolicies(Fields file) {
+        return Stream.of("policies", "parameters")
+                .flatMap(section -> file.list(section).stream())
+                .filter(entry -> entry.has("vhost"))
+                .map(entry -> entry.text("vhost"))
+                .findFirst()
+                .orElse(ExchangeAdmin.DEFAULT_NAMESPACE);
     }
 
     Declarations declarations() {

@@ -101,11 +101,20 @@ final class RabbitPolicies {
     List<String> leftOut() {
         List<String> leftOut = new ArrayList<>(ties);
         for (RabbitPolicy policy : policies) {
+            List<String> arguments = new ArrayList<>();
             Map<String, List<String>> keysByAdvice = new TreeMap<>();
             for (String key : policy.definition().keySet()) {
-                keysByAdvice
-                        .computeIfAbsent(advice(key), advice -> new ArrayList<>())
-                        .add(key);
+                if (key.equals(ALTERNATE) || LIMITS.contains(key) || CHOICES.contains(key)) {
+                    arguments.add(key.equals(ALTERNATE) ? key : "x-" + key);
+                } else {
+                    keysByAdvice
+                            .computeIfAbsent(advice(key), advice -> new ArrayList<>())
+                            .add(key);
+                }
+            }
+            if (!arguments.isEmpty()) {
+                leftOut.add(policy + " for queues and exchanges that are not in the file: declare those with "
+                        + String.join(", ", arguments));
             }
             keysByAdvice.forEach((advice, keys) -> leftOut.add(String.join(", ", keys) + " of " + policy + advice));
         }
@@ -113,12 +122,6 @@ final class RabbitPolicies {
     }
 
     private static String advice(String key) {
-        if (key.equals(ALTERNATE)) {
-            return ", for exchanges that are not in the file: declare those with the argument";
-        }
-        if (LIMITS.contains(key) || CHOICES.contains(key)) {
-            return ", for queues that are not in the file: declare those with arguments";
-        }
         if (key.startsWith("ha-") || STORAGE.contains(key)) {
             return ": nothing to do, because each durable queue is replicated and on disk";
         }

@@ -129,6 +129,10 @@ class RabbitDefinitionsTest {
                  'queues': [{'vhost': 'a', 'name': 'q'}, {'vhost': 'b', 'name': 'q'}]}""";
 
         assertThat(parse(unnamed, null).declarations().queues()).containsOnlyKeys(new Name("/", "q"));
+        assertThat(parse("// saved\n{'policies': [{'vhost': 'old', 'name': 'p', 'pattern': ''}]}", null)
+                        .declarations()
+                        .namespaces())
+                .containsExactly("old");
         assertThat(parse(named, null).declarations().queues()).containsOnlyKeys(new Name("shop", "q"));
         assertThat(queue(parse(named, "/"), "q").presetArguments()).containsExactly("x-queue-type");
         assertThat(parse(cluster, null).declarations().namespaces()).containsExactly("a", "b", "empty");
