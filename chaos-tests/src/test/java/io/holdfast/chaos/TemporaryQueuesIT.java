@@ -120,6 +120,26 @@ class TemporaryQueuesIT {
     @Test
     @Order(3)
     @Tag("slow")
+    void shouldSlowAPublisherDownToItsConsumerInsteadOfRefusingMessages() throws Exception {
+        String queue = declare(channel(1));
+        Channel publisher = channel(2);
+        Channel consumer = channel(3);
+        consumer.basicQos(1);
+        consumer.basicConsume(
+                queue,
+                (tag, delivery) -> consumer.basicAck(delivery.getEnvelope().getDeliveryTag(), false),
+                tag -> {});
+
+        for (int i = 0; i < 1_000; i++) {
+            publisher.basicPublish("", queue, null, new byte[32 << 10]);
+        }
+
+        assertThat(publisher.waitForConfirms(PATIENCE.toMillis())).isTrue();
+    }
+
+    @Test
+    @Order(3)
+    @Tag("slow")
     void shouldKeepNothingOfTenThousandQueuesThatCameAndWent() throws Exception {
         List<Callable<Void>> clients = new ArrayList<>();
         for (int i = 0; i < 50; i++) {

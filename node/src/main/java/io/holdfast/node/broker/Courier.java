@@ -8,6 +8,7 @@ import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,11 @@ final class Courier {
     /** How long the copies of a message wait for memory of the node. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /** A temporary queue that fills up answers late. This limit passes that on to publishers that do not wait for answers. */
+    private static final long UNANSWERED_BYTES_MAX = 1 << 20;
+    /** About the heap of a copy, besides its body. */
+    private static final long COPY_BYTES = 500;
+
     private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -23,6 +29,7 @@ final class Courier {
 
     private final TemporaryQueues temporaries;
     private final Timer timer;
+    private final AtomicLong unansweredBytes = new AtomicLong();
     private volatile @Nullable CompletableFuture<Void> forTemporaries;
     private volatile boolean usesTemporaries;
 
@@ -138,10 +145,19 @@ final class Courier {
 
         private void add(Copy.Temporary copy) {
             usesTemporaries = true;
-            temporaries.add(copy.queue(), copy.message(), copy.delay()).thenAccept(added -> ended(Fate.of(added)));
+            long bytes = COPY_BYTES + copy.message().body().size();
+            unansweredBytes.addAndGet(bytes);
+            CompletableFuture<Void> answered = temporaries
+                    .add(copy.queue(), copy.message(), copy.delay())
+                    .thenAccept(added -> {
+                        unansweredBytes.addAndGet(-bytes);
+                        ended(Fate.of(added));
+                    });
             CompletableFuture<Void> behind = temporaries.pause(copy.queue());
             if (behind != null) {
                 forTemporaries = behind;
+            } else if (!answered.isDone() && unansweredBytes.get() > UNANSWERED_BYTES_MAX) {
+                forTemporaries = answered;
             }
         }
 

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryQueue implements QueueAccess {
     /** How long the publishers of a queue that fills up wait for its consumers, at most. */
     static final long PUBLISHER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Publishers do not wait for consumers that have settled nothing for so long. */
+    static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** Of the offers that a consumer has not taken yet. */
     private static final long WINDOW_BYTES = 1 << 20;
 
@@ -48,6 +50,7 @@ final class MemoryQueue implements QueueAccess {
     private final Turns<Taker> takers;
     private List<Runnable> afterStep = new ArrayList<>();
     private long usedAt;
+    private long progressAt;
     private boolean isClosed;
     /** Publishers whose messages are stored wait for it. */
     private @Nullable CompletableFuture<Boolean> drained;
@@ -80,7 +83,7 @@ final class MemoryQueue implements QueueAccess {
             if (!contents.add(message, delay, now)) {
                 return FULL;
             }
-            if (!slowsPublishers()) {
+            if (!slowsPublishers(now)) {
                 return STORED;
             }
             if (drained == null) {
@@ -91,8 +94,8 @@ final class MemoryQueue implements QueueAccess {
         });
     }
 
-    private boolean slowsPublishers() {
-        return takers.size() > 0 && memory.isFilling();
+    private boolean slowsPublishers(long now) {
+        return takers.size() > 0 && now - progressAt < STUCK_NANOS && memory.isFilling();
     }
 
     @Override
@@ -101,6 +104,7 @@ final class MemoryQueue implements QueueAccess {
         return step(now -> {
             Taker taker = new Taker(sink, room);
             takers.add(taker, isExclusive, priority);
+            progressAt = now;
             takers.setRoom(taker, taker.hasRoom());
             return CompletableFuture.completedFuture(taker);
         });
@@ -220,7 +224,7 @@ final class MemoryQueue implements QueueAccess {
 
     private void finishStep(long now) {
         deliver(now);
-        if (drained != null && (drainedBy <= now || !slowsPublishers())) {
+        if (drained != null && (drainedBy <= now || !slowsPublishers(now))) {
             freePublishers();
         }
         alarm.ringBy(Math.min(contents.nextDeadline(), Math.min(unusedDeadline(), drainedBy)));
@@ -361,6 +365,7 @@ final class MemoryQueue implements QueueAccess {
         public void settle(Verdict verdict) {
             change(now -> {
                 if (end()) {
+                    progressAt = now;
                     contents.settle(entry, verdict, now);
                 }
             });

@@ -127,6 +127,9 @@ class MemoryQueueTest {
         assertThat(stuck).isNotDone();
         node.clock.moveTo(MemoryQueue.PUBLISHER_WAIT_NANOS);
         assertThat(stuck).isCompletedWithValue(true);
+
+        node.clock.moveTo(MemoryQueue.STUCK_NANOS);
+        assertThat(queue.add(message(LARGE), Duration.ZERO)).isCompletedWithValue(true);
     }
 
     @Test
