@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.gateway.AuditLines;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -121,6 +122,26 @@ class ExchangePermissionsIT extends HealthyCluster {
         assertThat(user.send("PATCH", 1, "/v1/topics/jobs/queueGroups/workers", "application/json", other)
                         .status())
                 .isEqualTo(403);
+    }
+
+    @Test
+    void shouldAuditChangesThatLast() {
+        for (String permission :
+                List.of("create topic audited*", "publish topic audited*", "consume exchange /amq.fanout")) {
+            grant(permission);
+        }
+        try (AuditLines audit = new AuditLines()) {
+            for (String queue : List.of("audited", "audited", "audited-briefly")) {
+                boolean isTemporary = queue.endsWith("briefly");
+                assertNeeds("/v1/queues", "{'declaration': {'name': '" + queue + "', 'autoDelete': " + isTemporary + "}}");
+                assertNeeds("/v1/bindings", "{'source': 'amq.fanout', 'queue': '" + queue + "'}");
+            }
+
+            assertThat(audit.take(name))
+                    .containsExactly(
+                            "DeclareQueue allowed [\"create topic 'audited'\"]",
+                            "Bind allowed [\"consume exchange '/amq.fanout'\",\"publish topic 'audited'\"]");
+        }
     }
 
     @Test

@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 
 /** Collects the audit log of the nodes in this JVM until it is closed. A node writes a line before it answers. */
-final class AuditLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class AuditLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Logger audit = (Logger) LoggerFactory.getLogger("holdfast.audit");
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
-    AuditLines() {
+    public AuditLines() {
         start();
         audit.addAppender(this);
         audit.setLevel(Level.INFO);
@@ -34,7 +34,7 @@ final class AuditLines extends AppenderBase<ILoggingEvent> implements AutoClosea
     }
 
     /** Forgets all lines, and returns those of a user as {@code CALL allowed|refused NEEDS}. */
-    List<String> take(String user) {
+    public List<String> take(String user) {
         List<String> found = new ArrayList<>();
         for (String text = lines.poll(); text != null; text = lines.poll()) {
             JsonNode line;
