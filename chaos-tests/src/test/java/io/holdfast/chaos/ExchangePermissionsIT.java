@@ -133,7 +133,8 @@ class ExchangePermissionsIT extends HealthyCluster {
         try (AuditLines audit = new AuditLines()) {
             for (String queue : List.of("audited", "audited", "audited-briefly")) {
                 boolean isTemporary = queue.endsWith("briefly");
-                assertNeeds("/v1/queues", "{'declaration': {'name': '" + queue + "', 'autoDelete': " + isTemporary + "}}");
+                assertNeeds(
+                        "/v1/queues", "{'declaration': {'name': '" + queue + "', 'autoDelete': " + isTemporary + "}}");
                 assertNeeds("/v1/bindings", "{'source': 'amq.fanout', 'queue': '" + queue + "'}");
             }
 

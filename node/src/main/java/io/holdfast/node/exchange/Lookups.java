@@ -89,6 +89,10 @@ public final class Lookups {
                         .build();
     }
 
+    static boolean mayBeGroup(String name) {
+        return name.contains(GROUP_SEPARATOR);
+    }
+
     static boolean isGroup(DeclaredQueue queue) {
         return (queue.getQueueId() & GROUP_IDS) != 0;
     }

@@ -64,6 +64,14 @@ final class QueueChanges {
 
     /** The counts come from the place of the queue, so it can take messages when the future completes. */
     CompletableFuture<QueueStatus> declare(RequestContext context, DeclareQueueRequest request, long connection) {
+        // A node that has not heard of a group yet would declare a queue that hides it.
+        return Lookups.mayBeGroup(request.getDeclaration().getName())
+                ? topology.refreshed().thenCompose(ok -> checkAndDeclare(context, request, connection))
+                : checkAndDeclare(context, request, connection);
+    }
+
+    private CompletableFuture<QueueStatus> checkAndDeclare(
+            RequestContext context, DeclareQueueRequest request, long connection) {
         QueueDeclaration.Builder named = request.getDeclaration().toBuilder();
         DeclarationRules.checkNotReserved("queue", named.getName());
         if (named.getName().isEmpty()) {
