@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,9 @@ public final class Admission {
     /**
      * @param valueBytes of all records; may be 0 if no group limits them
      * @param bytes the memory that the batch takes
+     * @param isStored whether the partition has all its records already. Such a batch needs no room: its producer only learns the result
      */
-    public record Batch(int records, long valueBytes, int bytes) {}
+    public record Batch(int records, long valueBytes, int bytes, BooleanSupplier isStored) {}
 
     private record Waiting<T>(
             List<Group> groups, Batch batch, Supplier<CompletableFuture<T>> append, CompletableFuture<T> result) {}
@@ -114,7 +116,7 @@ public final class Admission {
                 if (policy != null
                         && !sweeps.of(group.id, policy)
                                 .hasRoom(records + one.batch.records, valueBytes + one.batch.valueBytes)) {
-                    return full(group, one.batch, policy.backlog());
+                    return one.batch.isStored.getAsBoolean() ? null : full(group, one.batch, policy.backlog());
                 }
             }
             return null;

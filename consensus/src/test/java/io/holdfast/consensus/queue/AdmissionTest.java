@@ -23,10 +23,14 @@ class AdmissionTest {
     }
 
     private CompletableFuture<AppendResult> send(int records, long valueBytes) {
+        return send(new Admission.Batch(records, valueBytes, 100, () -> false));
+    }
+
+    private CompletableFuture<AppendResult> send(Admission.Batch batch) {
         return group.queues
                 .coordinator
                 .admission()
-                .admit(List.of(new Admission.Group(GROUP, "g")), new Admission.Batch(records, valueBytes, 100), () -> {
+                .admit(List.of(new Admission.Group(GROUP, "g")), batch, () -> {
                     inFlight.add(new CompletableFuture<>());
                     return inFlight.getLast();
                 });
@@ -61,6 +65,21 @@ class AdmissionTest {
         inFlight.remove().complete(STORED);
 
         assertThat(third).isCompletedWithValue(STORED);
+    }
+
+    @Test
+    void shouldNotRefuseTheRepetitionOfTheBatchThatHasFilledTheBacklog() {
+        group.config.setBacklogMax(3);
+        send(3, 0);
+        CompletableFuture<AppendResult> again =
+                send(new Admission.Batch(3, 0, 100, () -> group.partition.highWatermark() == 3));
+
+        group.append(3);
+        inFlight.remove().complete(STORED);
+
+        assertThat(again).isNotDone();
+        inFlight.remove().complete(STORED);
+        assertThat(again).isCompletedWithValue(STORED);
     }
 
     @Test
