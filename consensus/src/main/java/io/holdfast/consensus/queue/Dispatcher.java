@@ -136,6 +136,9 @@ final class Dispatcher {
         AcquireTerms terms = acquire.terms();
         List<RecordSelector.Chosen> chosen = from.take(acquire.member(), terms.recordsMax(), terms.bytesMax());
         served(acquire.groupId(), acquire.member(), terms, chosen.size());
+        if (policy.backlog().isSwept() && !chosen.isEmpty()) {
+            sweeps.of(acquire.groupId(), policy).served();
+        }
         return chosen;
     }
 

@@ -114,6 +114,9 @@ final class PriorityIndex {
             Map.Entry<Block, BitSet> block = all.next();
             long from = block.getKey().from;
             BitSet places = block.getValue();
+            if (from + BLOCK_RECORDS <= state.floor()) {
+                places.clear();
+            }
             int place = places.nextSetBit(0);
             for (; place >= 0 && from + place < until && best.size() < max; place = places.nextSetBit(place + 1)) {
                 long offset = from + place;

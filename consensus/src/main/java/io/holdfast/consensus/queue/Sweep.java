@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class Sweep {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
     private static final long RETRY_MS = 500;
+    /** How long a group counts as busy after a member has got records. */
+    private static final long BUSY_MS = 3000;
     /** The rest is left to the records that members give up, because deliveries stop at that limit. */
     private static final int DEAD_PENDING_MAX = RecordSelector.DEAD_PENDING_MAX / 2;
 
@@ -40,7 +42,8 @@ final class Sweep {
     /** When the next record expires. */
     private volatile long expiryMs = TimeToLive.NEVER;
 
-    private volatile long notBeforeMs;
+    private volatile long failedMs;
+    private volatile long servedMs;
     private volatile boolean isRunning;
     /** The round that has not begun yet. */
     private @Nullable CompletableFuture<Void> next;
@@ -79,8 +82,18 @@ final class Sweep {
         return rules.keepsDropped() ? expiryMs : TimeToLive.NEVER;
     }
 
+    /** Notes that a member has got records. */
+    void served() {
+        servedMs = partition.nowMs();
+    }
+
+    /** Members drop the expired records that they come to. A round that reads ahead of them would decode the backlog twice. */
     boolean isDue(long wallMs) {
-        return !isRunning && wallMs >= notBeforeMs && (wallMs >= dueMs || partition.appliedIndex() != seenIndex);
+        boolean isLeftToMembers = !rules.isUrgent() && Math.abs(wallMs - servedMs) < BUSY_MS;
+        return !isRunning
+                && !isLeftToMembers
+                && Math.abs(wallMs - failedMs) >= RETRY_MS
+                && (wallMs >= dueMs || partition.appliedIndex() != seenIndex);
     }
 
     /** Whether the backlog stays within its limits with so many more records. Reads from disk. */
@@ -136,7 +149,7 @@ final class Sweep {
             if (failure == null) {
                 round.complete(null);
             } else {
-                notBeforeMs = partition.nowMs() + RETRY_MS;
+                failedMs = partition.nowMs();
                 dueMs = 0;
                 round.completeExceptionally(failure);
             }

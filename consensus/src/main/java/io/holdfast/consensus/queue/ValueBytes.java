@@ -15,6 +15,10 @@ import java.util.TreeMap;
 public final class ValueBytes {
     private static final int MARK_RECORDS = 256;
     private static final int MARKS_MAX = 100_000;
+    /** Most old records that are read for each sum, so that the settled ones after them need not be read at all. */
+    private static final int STRAGGLERS_MAX = 1024;
+    /** That is worth it if so many settled records follow for each of them. */
+    private static final int SETTLED_PER_STRAGGLER = 64;
 
     private final RecordCache.View records;
     /** Bytes before an offset, from an arbitrary origin. */
@@ -40,15 +44,38 @@ public final class ValueBytes {
             marks.clear();
             return 0;
         }
-        marks.headMap(backlog.get(0).from()).clear(); // the log may lose the records before it
-        if (marks.size() > MARKS_MAX) {
+        long start = afterStragglers(backlog);
+        marks.headMap(start).clear(); // the log may lose the records before it
+        if (!marks.isEmpty()
+                && marks.firstKey() > backlog.get(backlog.size() - 1).to()) {
+            marks.clear();
+        } else if (marks.size() > MARKS_MAX) {
             thinOut();
         }
+        before(start);
         long sum = 0;
         for (StatusRange run : backlog) {
             sum += between(run.from(), run.to());
         }
         return sum;
+    }
+
+    /** Where the backlog begins without the few records that are far behind the others. */
+    private static long afterStragglers(List<StatusRange> backlog) {
+        long start = backlog.get(0).from();
+        long end = start;
+        long count = 0;
+        for (StatusRange run : backlog) {
+            if (count > STRAGGLERS_MAX) {
+                break;
+            }
+            if (run.from() - end > count * SETTLED_PER_STRAGGLER) {
+                start = run.from();
+            }
+            count += run.length();
+            end = run.to();
+        }
+        return start;
     }
 
     private void thinOut() {
@@ -62,6 +89,9 @@ public final class ValueBytes {
     }
 
     synchronized long between(long from, long to) {
+        if (!marks.isEmpty() && to < marks.firstKey()) {
+            return add(from, to, 0, false);
+        }
         long before = before(from);
         return before(to) - before;
     }

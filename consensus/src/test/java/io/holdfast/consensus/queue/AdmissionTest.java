@@ -27,13 +27,10 @@ class AdmissionTest {
     }
 
     private CompletableFuture<AppendResult> send(Admission.Batch batch) {
-        return group.queues
-                .coordinator
-                .admission()
-                .admit(List.of(new Admission.Group(GROUP, "g")), batch, () -> {
-                    inFlight.add(new CompletableFuture<>());
-                    return inFlight.getLast();
-                });
+        return group.queues.coordinator.admission().admit(List.of(new Admission.Group(GROUP, "g")), batch, () -> {
+            inFlight.add(new CompletableFuture<>());
+            return inFlight.getLast();
+        });
     }
 
     @Test

@@ -177,6 +177,77 @@ class SweepTest {
     }
 
     @Test
+    void shouldTryAgainAfterTheClockWasSetBack() {
+        group.config.setBacklogMax(0);
+        group.take(1);
+        group.append(1);
+        group.partition.slow = true;
+        group.pass(0);
+        group.partition.failNext();
+        group.partition.slow = false;
+
+        group.pass(-3_600_000);
+
+        assertThat(group.ready()).isZero();
+    }
+
+    @Test
+    void shouldNotReadAheadOfMembersUnlessSomebodyCanNotice() {
+        group.config.setExpireEagerly(true);
+        group.append(100);
+        group.append(2, TTL_MS, 10);
+
+        for (int i = 0; i < 5; i++) {
+            group.take(1);
+            group.pass(1000);
+        }
+        assertThat(group.reads).isEqualTo(5);
+        queues.coordinator.sweeps().whenSwept(GROUP).join();
+        assertThat(group.ready()).isEqualTo(95);
+
+        group.append(1, TTL_MS, 10);
+        group.pass(5000);
+        assertThat(group.ready()).isEqualTo(95);
+    }
+
+    @Test
+    void shouldMakeDeadLettersOnTimeWhileMembersTakeRecords() {
+        group.config.setDeadLetterDropped(true);
+        group.append(2);
+        group.append(1, TTL_MS, 10);
+        group.pass(0);
+        group.take(1);
+
+        group.pass(10);
+
+        assertThat(group.deaths()).containsExactly("2 expired");
+    }
+
+    @Test
+    void shouldNotReadSettledRecordsWhenAnOldOneReturns() {
+        group.config.setBacklogBytesMax(1_000_000);
+        group.append(1);
+        List<LeasedRecord> old = queues.acquire(1).join();
+        for (int i = 0; i < 200; i++) {
+            group.append(50);
+            queues.settle(Outcome.OUTCOME_ACCEPT, queues.acquire(50).join()).join();
+        }
+
+        for (int waiting : List.of(0, 3)) {
+            group.append(waiting);
+            group.reads = 0;
+            queues.settle(Outcome.OUTCOME_RELEASE, old).join();
+            old = queues.acquire(1).join();
+
+            assertThat(old).extracting(LeasedRecord::offset).containsExactly(0L);
+            assertThat(group.reads).isLessThan(10);
+        }
+        queues.settle(Outcome.OUTCOME_RELEASE, old).join();
+        group.config.setBacklogBytesMax(39);
+        assertThat(group.take(5)).containsExactly(10_001L, 10_002L, 10_003L);
+    }
+
+    @Test
     void shouldMakeNoDeadLettersOfRecordsThatTheFilterExcludes() {
         setTtl(10);
         group.config.setDeadLetterDropped(true);

@@ -16,13 +16,19 @@ final class TestBacklog {
     final FakePartition partition = queues.partition;
     final QueueConfig.Builder config = queues.backlog;
 
+    /** How many records were read from the log. */
+    int reads;
+
     private final List<Stored> records = new ArrayList<>();
 
     private record Stored(long appendMs, int bytes, List<RecordHeader> headers) {}
 
     TestBacklog() {
         partition.appendMs = offset -> records.get((int) offset).appendMs;
-        partition.valueBytes = offset -> records.get((int) offset).bytes;
+        partition.valueBytes = offset -> {
+            reads++;
+            return records.get((int) offset).bytes;
+        };
         partition.headers = offset -> records.get((int) offset).headers;
     }
 
