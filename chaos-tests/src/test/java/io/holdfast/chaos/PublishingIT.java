@@ -392,6 +392,26 @@ class PublishingIT {
     }
 
     @Test
+    void shouldRefuseACommitOfTooManyCopiesHoweverSmallTheyAre() throws Exception {
+        Channel owner = channel(1);
+        owner.exchangeDeclare("tx-wide", "fanout");
+        List<String> queues = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            queues.add(owner.queueDeclare().getQueue());
+            owner.queueBind(queues.get(i), "tx-wide", "");
+        }
+        Channel publisher = channel(1);
+        publisher.txSelect();
+
+        for (int i = 0; i < 3000; i++) {
+            publisher.basicPublish("tx-wide", "", null, new byte[0]);
+        }
+
+        assertThat(errorOf(publisher::txCommit)).startsWith("406").contains("limits.node-in-flight");
+        assertThat(owner.messageCount(queues.get(0))).isZero();
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void shouldStoreEachMessageOnceAndInOrderWhileTheLeaderStops() throws Exception {
         String queue = logged(channel(1), "steady", null);

@@ -29,6 +29,7 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each protocol needs the same permissions, obeys the same limits, writes the same audit lines and stores the same results. */
 class GatewaysIT {
@@ -573,6 +575,46 @@ class GatewaysIT {
                             .getMessageCount())
                     .isEqualTo(2);
             administrator.queueDelete(scene.name);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"call", "commit", "new channel"})
+    void shouldDelayMessagesOfExchangesAfterThePublishRate(String way) throws Exception {
+        Login login = newUser(scene(Protocol.GRPC));
+        client.security()
+                .grant(List.of(new Permission(login.user(), Action.PUBLISH, ResourceType.EXCHANGE, "/amq.direct")));
+        client.security().updateUser(login.user(), user -> user.publishBytesPerSecond(BYTES_PER_SECOND));
+        // So long that even a busy machine does not take the time by itself.
+        String text = LARGE.repeat(2);
+        String request = "{'exchange':'amq.direct','body':'%s'}"
+                .formatted(Base64.getEncoder().encodeToString(text.getBytes(UTF_8)));
+        try (AmqpClients amqp = new AmqpClients();
+                HttpGateway http = new HttpGateway(login)) {
+            Channel committing = channel(amqp, login, login.user(), Login.PASSWORD);
+            committing.txSelect();
+            http.topics();
+            long began = System.nanoTime();
+
+            for (int i = 0; i < 2; i++) {
+                switch (way) {
+                    case "call" ->
+                        assertThat(http.send("POST", "/v1/exchanges:publish", request)
+                                        .statusCode())
+                                .isEqualTo(200);
+                    case "commit" -> {
+                        committing.basicPublish("amq.direct", "", null, text.getBytes(UTF_8));
+                        committing.txCommit();
+                    }
+                    default -> {
+                        Channel fresh = committing.getConnection().createChannel();
+                        fresh.basicPublish("amq.direct", "", null, text.getBytes(UTF_8));
+                        fresh.close();
+                    }
+                }
+            }
+
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LEAST.multipliedBy(4));
         }
     }
 

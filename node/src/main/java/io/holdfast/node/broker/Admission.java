@@ -33,8 +33,15 @@ final class Admission {
     private final String namespace;
     private final TopicSender sender;
     private final Permits permits;
+    private final boolean isCounted;
 
-    Admission(BrokerParts parts, Supplier<RequestContext> contexts, String namespace, TopicSender sender) {
+    Admission(
+            BrokerParts parts,
+            Supplier<RequestContext> contexts,
+            String namespace,
+            TopicSender sender,
+            boolean isCounted) {
+        this.isCounted = isCounted;
         this.parts = parts;
         this.namespace = namespace;
         this.sender = sender;
@@ -97,7 +104,9 @@ final class Admission {
         }
         inboxes.forEach(inbox -> copies.add(new Copy.Live(new LiveMessage(inbox, replyTo(message), made.record()))));
         checkSize(made.record(), copies);
-        sender.count((int) made.record().sizeInBytes());
+        if (!isCounted) {
+            sender.count((int) made.record().sizeInBytes());
+        }
         return copies;
     }
 

@@ -22,7 +22,7 @@ public interface BrokerChannel {
      */
     CompletableFuture<Published> publish(Message message);
 
-    /** Null, or a future before whose completion the caller must publish nothing more. */
+    /** Null, or a future before whose completion the caller must publish nothing more, nor collect messages for a commit. */
     @Nullable
     CompletableFuture<Void> pause();
 

@@ -8,7 +8,6 @@ import io.holdfast.node.router.TransactionSender;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.TransactionRef;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -18,45 +17,53 @@ import java.util.function.Predicate;
  * decision: a failure can then repeat them, but not lose them. What is only in memory follows the decision. One step follows the other.
  */
 final class Commit {
+    /** About the heap that the objects of a copy take. */
+    private static final int COPY_BYTES = 256;
+
     private final BrokerParts parts;
     private final Courier courier;
-    private final List<List<Copy>> messages;
     private final List<HeldMessage> accepted;
-    private final Fate[] fates;
+    private final List<List<Copy>> messages = new ArrayList<>();
+    private final List<Fate> fates = new ArrayList<>();
+    private long bytes;
+    private int records;
 
-    Commit(BrokerParts parts, Courier courier, List<List<Copy>> messages, List<HeldMessage> accepted) {
+    Commit(BrokerParts parts, Courier courier, List<HeldMessage> accepted) {
         this.parts = parts;
         this.courier = courier;
-        this.messages = messages;
         this.accepted = accepted;
-        fates = new Fate[messages.size()];
-        Arrays.fill(fates, Fate.GONE);
+    }
+
+    /**
+     * Adds the next message.
+     *
+     * @throws Refusal as soon as the copies exceed their limit, because each message can have thousands
+     */
+    void add(List<Copy> copies) {
+        for (Copy copy : copies) {
+            bytes += COPY_BYTES;
+            if (copy instanceof Copy.Logged logged) {
+                bytes += logged.record().sizeInBytes();
+                records++;
+            }
+        }
+        long bytesMax = parts.node().config().limits().nodeBytesInFlightMax();
+        if (bytes > bytesMax) {
+            throw Refusal.invalid("commit more often, or raise limits.node-in-flight: the copies of the transaction"
+                    + " for all its queues have more than " + bytesMax + " bytes");
+        }
+        messages.add(copies);
+        fates.add(Fate.GONE);
     }
 
     /** Returns the fate of each message. The caller settles the accepted messages afterwards. */
     CompletableFuture<List<Fate>> run() {
-        List<Copy.Logged> logged = messages.stream()
-                .flatMap(List::stream)
-                .filter(Copy.Logged.class::isInstance)
-                .map(Copy.Logged.class::cast)
-                .toList();
-        checkSize(logged);
         // A single record is stored or not, without a transaction.
-        boolean needsTransaction = logged.size() > 1 || ChannelConsumers.hasLogged(accepted);
+        boolean needsTransaction = records > 1 || ChannelConsumers.hasLogged(accepted);
         CompletableFuture<Void> decided =
                 needsTransaction ? parts.transactions().run(this::write) : storeOutside(Copy.Logged.class::isInstance);
         return decided.thenCompose(ok -> send(copy -> !(copy instanceof Copy.Logged)))
-                .thenApply(ok -> List.of(fates));
-    }
-
-    private void checkSize(List<Copy.Logged> logged) {
-        long bytes =
-                logged.stream().mapToLong(copy -> copy.record().sizeInBytes()).sum();
-        long bytesMax = parts.node().config().limits().nodeBytesInFlightMax();
-        if (bytes > bytesMax) {
-            throw Refusal.invalid("commit more often, or raise limits.node-in-flight: the transaction has " + bytes
-                    + " bytes for all its queues, the limit is " + bytesMax);
-        }
+                .thenApply(ok -> List.copyOf(fates));
     }
 
     private CompletableFuture<Void> write(TransactionRef transaction) {
@@ -108,7 +115,7 @@ final class Commit {
     }
 
     private synchronized Fate note(int message, Fate ofCopies) {
-        fates[message] = fates[message].and(ofCopies);
+        fates.set(message, fates.get(message).and(ofCopies));
         return ofCopies;
     }
 }

@@ -33,7 +33,7 @@ final class PublishOperation implements Operation<PublishToExchangeRequest, Publ
                 properties(request.getPropertiesMap()),
                 request.getHeadersMap(),
                 request.getBody());
-        return new Publisher(parts, () -> context, DeclaredNames.namespace(request.getNamespace()))
+        return new Publisher(parts, () -> context, DeclaredNames.namespace(request.getNamespace()), true)
                 .publish(message)
                 .thenApply(fate -> {
                     parts.metrics().published(fate);

@@ -2,11 +2,9 @@ package io.holdfast.node.broker;
 
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.Message;
-import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -19,11 +17,12 @@ final class Publisher {
     private final Courier courier;
     private final Admission admission;
 
-    Publisher(BrokerParts parts, Supplier<RequestContext> contexts, String namespace) {
+    /** @param isCounted whether the rate limits of the user have counted the messages already */
+    Publisher(BrokerParts parts, Supplier<RequestContext> contexts, String namespace, boolean isCounted) {
         this.parts = parts;
         line = new Line(parts.node().executor());
         courier = parts.newCourier(contexts);
-        admission = new Admission(parts, contexts, namespace, courier.topics);
+        admission = new Admission(parts, contexts, namespace, courier.topics, isCounted);
     }
 
     /** Fails only if the client is at fault. */
@@ -40,26 +39,19 @@ final class Publisher {
 
     /** See {@link Commit#run}. */
     CompletableFuture<List<Fate>> commit(List<Message> messages, List<HeldMessage> accepted) {
-        List<CompletableFuture<List<Copy>>> admitted = new ArrayList<>();
-        for (Message message : messages) {
-            CompletableFuture<Void> turn = new CompletableFuture<>();
-            CompletableFuture<List<Copy>> copies = turn.thenCompose(ok -> admission.admit(message));
-            admitted.add(copies);
-            inTurn(turn, copies);
-        }
         CompletableFuture<Void> turn = new CompletableFuture<>();
-        CompletableFuture<List<Fate>> committed = turn.thenCompose(ok -> courier.arrived())
-                .thenCompose(ok -> GrpcFutures.all(admitted))
-                .thenCompose(copies -> new Commit(parts, courier, copies, accepted).run());
-        inTurn(turn, committed);
-        return committed;
-    }
-
-    private void inTurn(CompletableFuture<Void> turn, CompletableFuture<?> work) {
+        Commit commit = new Commit(parts, courier, accepted);
+        CompletableFuture<Void> admitted = turn;
+        for (Message message : messages) {
+            admitted = admitted.thenCompose(ok -> admission.admit(message).thenAccept(commit::add));
+        }
+        CompletableFuture<List<Fate>> committed =
+                admitted.thenCompose(ok -> courier.arrived()).thenCompose(ok -> commit.run());
         line.add(() -> {
             turn.complete(null);
-            return work;
+            return committed;
         });
+        return committed;
     }
 
     /** Later messages wait for it. */

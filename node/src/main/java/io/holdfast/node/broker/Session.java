@@ -54,7 +54,7 @@ final class Session implements BrokerSession {
     public BrokerChannel newChannel() {
         SessionChannel channel = new SessionChannel(
                 broker.parts,
-                new Publisher(broker.parts, contexts, namespace),
+                new Publisher(broker.parts, contexts, namespace, false),
                 broker.consumers.newChannel(contexts, topology::findToConsume),
                 channels::remove);
         channels.add(channel);

@@ -29,6 +29,15 @@ final class Pauses {
         }
     }
 
+    /** For what the user has published elsewhere. */
+    void forEarlierUsage() {
+        if (router.node.access().isEnforced()) {
+            forLimits = CompletableFuture.completedFuture(contexts)
+                    .thenCompose(source -> router.rates.nextMessage(source.get()))
+                    .exceptionally(gone -> null);
+        }
+    }
+
     void forMemory(@Nullable CompletableFuture<Void> room) {
         forMemory = room;
     }

@@ -24,6 +24,7 @@ public final class TopicSender implements PausableSender {
     private final SessionAccess access;
     private final SessionWrites writes;
     private final Pauses pauses;
+    private volatile boolean wasAsked;
 
     /** @param contexts as for {@link Router#open} */
     public TopicSender(Router router, Supplier<RequestContext> contexts) {
@@ -67,8 +68,12 @@ public final class TopicSender implements PausableSender {
         return router.bus.publish(message, this);
     }
 
-    /** See {@link RouterSession#pause()}. */
+    /** See {@link RouterSession#pause()}. It can hold before the first message, because a client can use a new sender for each. */
     public @Nullable CompletableFuture<Void> pause() {
+        if (!wasAsked) {
+            wasAsked = true;
+            pauses.forEarlierUsage();
+        }
         return pauses.all();
     }
 

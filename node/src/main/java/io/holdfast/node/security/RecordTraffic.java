@@ -11,6 +11,7 @@ import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.PublishBatchesRequest;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishStreamRequest;
+import io.holdfast.v1.PublishToExchangeRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadLastValuesResponse;
@@ -53,6 +54,7 @@ final class RecordTraffic {
         boolean hasRecords = request instanceof PublishRequest
                 || request instanceof PublishStreamRequest
                 || request instanceof PublishBatchesRequest
+                || request instanceof PublishToExchangeRequest
                 || request instanceof RestoreBatchesRequest;
         return hasRecords ? ((MessageLite) request).getSerializedSize() : 0;
     }

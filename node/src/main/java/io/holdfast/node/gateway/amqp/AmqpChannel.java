@@ -34,7 +34,7 @@ final class AmqpChannel {
     @Nullable
     CompletableFuture<?> prepare(Command command) {
         return switch (command.method()) {
-            case BASIC_PUBLISH -> transaction == null ? broker.pause() : null;
+            case BASIC_PUBLISH -> broker.pause();
             case BASIC_ACK, BASIC_NACK, BASIC_REJECT, BASIC_QOS, BASIC_RECOVER, BASIC_RECOVER_ASYNC -> null;
             case CHANNEL_CLOSE, CONNECTION_CLOSE -> {
                 consumers.stop();

@@ -71,13 +71,11 @@ final class Sends {
         peer.metrics().messagesIn().inc();
         if (transaction != null) {
             transaction.send(destination, message);
+            pauseIfAsked();
             return Answers.DONE;
         }
         CompletableFuture<Published> published = peer.channel().publish(message);
-        CompletableFuture<Void> pause = peer.channel().pause();
-        if (pause != null) {
-            peer.connection().pauseUntil(pause);
-        }
+        pauseIfAsked();
         // One subscriber that is behind must not cause errors for publishers that have asked for nothing.
         boolean wantsResult = frame.has("receipt") || destination.kind() == Kind.QUEUE;
         return published.thenAccept(result -> {
@@ -85,6 +83,13 @@ final class Sends {
                 check(destination, result);
             }
         });
+    }
+
+    private void pauseIfAsked() {
+        CompletableFuture<Void> pause = peer.channel().pause();
+        if (pause != null) {
+            peer.connection().pauseUntil(pause);
+        }
     }
 
     /**
