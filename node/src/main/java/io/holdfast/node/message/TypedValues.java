@@ -63,10 +63,4 @@ public final class TypedValues {
     public static String describe(TypedValue value) {
         return TypedText.write(value, new StringBuilder()).toStringUtf8();
     }
-
-    /** Like {@code equals}, but the width of an integer does not matter: clients choose it as they like. */
-    public static boolean areEquivalent(TypedValue one, TypedValue other) {
-        Long number = integer(one);
-        return number == null ? one.equals(other) : number.equals(integer(other));
-    }
 }
