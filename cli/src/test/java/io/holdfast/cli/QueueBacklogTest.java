@@ -2,7 +2,10 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroupConfig;
@@ -10,6 +13,9 @@ import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.QueueOverflow;
 import io.holdfast.client.QueuePriority;
 import io.holdfast.node.Node;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.OpenProducerRequest;
+import io.holdfast.v1.PublishRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -140,6 +146,34 @@ class QueueBacklogTest {
                 .hasSize(5);
         assertThat(take("strict")).hasSize(5);
         assertThat(post("strict", 5).join().statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void shouldConfirmAgainTheBatchThatHasFilledTheBacklog() {
+        create("again", "--backlog-max 2 --overflow refuse_new");
+        assertThat(post("again", 1).join().statusCode())
+                .as("the partition has a leader")
+                .isEqualTo(200);
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress(HOST, 7400).usePlaintext().build();
+        try {
+            LogServiceGrpc.LogServiceBlockingStub log = LogServiceGrpc.newBlockingStub(channel);
+            PublishRequest.Builder batch = PublishRequest.newBuilder()
+                    .setTopic("again")
+                    .setPartition(0)
+                    .addRecords(io.holdfast.v1.Record.getDefaultInstance());
+            batch.getSequenceBuilder()
+                    .setProducerId(log.openProducer(OpenProducerRequest.getDefaultInstance())
+                            .getProducerId());
+            assertThat(log.publish(batch.build()).getResults(0).hasError()).isFalse();
+
+            assertThat(log.publish(batch.build()).getResults(0).getDuplicate()).isTrue();
+
+            batch.getSequenceBuilder().setFirstSequence(1);
+            assertThatThrownBy(() -> log.publish(batch.build())).hasMessageContaining("has no room");
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test
