@@ -52,6 +52,7 @@ final class AmqpErrors {
             case ERROR_REASON_EXCHANGE_NOT_FOUND -> "no " + named.describe("exchange", exchange);
             case ERROR_REASON_QUEUE_LOCKED -> "cannot obtain exclusive access to locked " + named;
             case ERROR_REASON_CONSUMER_EXCLUSIVE -> named + " in exclusive use";
+            case ERROR_REASON_RECORD_TOO_LARGE -> "message size is larger than configured max size: " + why;
             case ERROR_REASON_DECLARATION_MISMATCH ->
                 "inequivalent arg '" + refusal.facts().get("setting") + "' for " + named + ": " + why;
             case ERROR_REASON_IN_USE ->
