@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -32,15 +32,19 @@ final class EarlyLeases {
     private final Dispatcher dispatcher;
     private final RecordCache.View records;
     private final ReadyWaiters waiters;
-    private final BiConsumer<Long, List<LeasedRecord>> giveBack;
+    private final GiveBack giveBack;
 
-    /** @param giveBack releases leases, by group id, if their member no longer waits */
+    /** Releases leases that their member does not get. */
+    interface GiveBack {
+        CompletableFuture<?> release(long groupId, List<LeasedRecord> leased);
+    }
+
     EarlyLeases(
             QueuePartition partition,
             Dispatcher dispatcher,
             RecordCache.View records,
             ReadyWaiters waiters,
-            BiConsumer<Long, List<LeasedRecord>> giveBack) {
+            GiveBack giveBack) {
         this.partition = partition;
         this.dispatcher = dispatcher;
         this.records = records;
@@ -174,10 +178,20 @@ final class EarlyLeases {
         }
         dispatcher.served(claim.groupId, claim.member, claim.terms, leased.size());
         if (!tooMany.isEmpty()) {
-            giveBack.accept(claim.groupId, tooMany);
+            CompletableFuture<?> released = giveBack.release(claim.groupId, tooMany);
+            if (leaseMs == KeptLeases.LEASE_MS) {
+                // Such a member expects the order of the log. Its next request must not be decided without these
+                // records.
+                released.whenComplete((ok, failure) -> answer(claim, leased));
+                return;
+            }
         }
+        answer(claim, leased);
+    }
+
+    private void answer(Claim claim, List<LeasedRecord> leased) {
         if (!claim.answer.test(leased) && !leased.isEmpty()) {
-            giveBack.accept(claim.groupId, leased);
+            giveBack.release(claim.groupId, leased);
         }
     }
 }

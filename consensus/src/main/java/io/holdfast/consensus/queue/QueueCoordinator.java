@@ -174,8 +174,8 @@ public final class QueueCoordinator {
     }
 
     /** Releases leases, as their member could do itself. */
-    public void release(long groupId, List<LeasedRecord> leased) {
-        settle(
+    public CompletableFuture<?> release(long groupId, List<LeasedRecord> leased) {
+        return settle(
                 groupId,
                 leased.stream()
                         .map(record -> LeaseSettlement.newBuilder()

@@ -97,6 +97,19 @@ class KeptLeasesTest {
     }
 
     @Test
+    void shouldGetRecordsThatExceededItsBytesBeforeLaterOnes() {
+        CompletableFuture<List<LeasedRecord>> first =
+                queues.coordinator.whenReady(GROUP, FEED, new AcquireTerms(3, 40, KeptLeases.LEASE_MS));
+        CompletableFuture<List<LeasedRecord>> next = first.thenCompose(records -> take(1));
+        queues.partition.waiting.addAll(List.of("k".repeat(50), "", "", ""));
+
+        queues.partition.proposeWaiting();
+
+        assertThat(offsets(first)).containsExactly(0L);
+        assertThat(offsets(next)).containsExactly(1L);
+    }
+
+    @Test
     void shouldGetASuspectRecordBesideOthers() {
         queues.failuresMax = 2;
         queues.partition.append("", "");
