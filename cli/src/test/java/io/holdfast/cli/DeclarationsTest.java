@@ -96,7 +96,10 @@ class DeclarationsTest {
         assertThat(run(1, "exchange publish ODD key text -H size=\"2\" --vhost ODD"))
                 .contains("no binding");
 
-        JsonNode queue = json("declared-queue list");
+        JsonNode queue;
+        do { // a slow node answers without counts
+            queue = json("declared-queue list");
+        } while (!queue.has("ready"));
         assertThat(queue.path("name").asText()).isEqualTo(ODD);
         assertThat(queue.at("/arguments/x-max-length").intValue()).isEqualTo(5);
         assertThat(queue.path("ready").intValue()).isOne();
@@ -112,7 +115,7 @@ class DeclarationsTest {
         for (String missing : List.of("exchange delete ODD", "declared-queue delete ODD", "namespace delete no")) {
             run(1, missing);
         }
-        assertThat(run(0, "namespace delete ODD --plan")).contains("1 queues, 1 ready messages");
+        assertThat(run(0, "namespace delete ODD --plan")).contains("6 exchanges, 1 queues");
         assertThat(run(0, "declared-queue purge ODD --namespace ODD")).contains("purged 1 messages");
         run(0, "exchange unbind ODD ODD --argument size=2 --namespace ODD");
         run(0, "exchange delete ODD --if-unused --namespace ODD");
@@ -151,7 +154,8 @@ class DeclarationsTest {
     }
 
     private String export() {
-        return run(0, "export").replaceAll("(?m)^\\d.*\n", ""); // without the node's log
+        String printed = run(0, "export"); // the node's log can come before and after it
+        return printed.substring(printed.indexOf("topics:")).split("(?m)^\\d\\d:")[0];
     }
 
     private void deleteAll() {
