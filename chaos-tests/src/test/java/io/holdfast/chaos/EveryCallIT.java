@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
@@ -26,7 +28,13 @@ import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.v1.BindRequest;
+import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeadLetterServiceGrpc;
+import io.holdfast.v1.DeclareExchangeRequest;
+import io.holdfast.v1.DeleteExchangeRequest;
+import io.holdfast.v1.Exchange;
+import io.holdfast.v1.ExchangeServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.OpenProducerResponse;
@@ -36,6 +44,7 @@ import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Sequence;
+import io.holdfast.v1.UnbindRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,6 +52,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,8 +75,12 @@ class EveryCallIT extends HealthyCluster {
             "CheckPermission",
             "GetRoutes",
             "ListBacklogs",
+            "ListBindings",
             "ListConsumerGroups",
+            "ListExchanges",
+            "ListNamespaces",
             "ListQueueGroups",
+            "ListQueues",
             "ListTopics",
             "LookupOffsets",
             "OpenProducer",
@@ -75,6 +89,16 @@ class EveryCallIT extends HealthyCluster {
             "ReadStream",
             "Receive",
             "WatchRoutes");
+
+    private static final Binding BINDING =
+            Binding.newBuilder().setSource("missing").setQueue("missing").build();
+
+    /** For the calls that refuse an empty request to everybody. */
+    private static final Map<String, Message> REQUESTS = Map.of(
+            "Bind", BindRequest.newBuilder().setBinding(BINDING).build(),
+            "Unbind", UnbindRequest.newBuilder().setBinding(BINDING).build(),
+            "DeclareExchange", DeclareExchangeRequest.newBuilder().setExchange(Exchange.newBuilder().setName("missing")).build(),
+            "DeleteExchange", DeleteExchangeRequest.newBuilder().setName("missing").build());
 
     private static ManagedChannel channel;
 
@@ -105,6 +129,7 @@ class EveryCallIT extends HealthyCluster {
         }
         Set<MethodDescriptor<?, ?>> calls =
                 new LinkedHashSet<>(DeadLetterServiceGrpc.getServiceDescriptor().getMethods());
+        calls.addAll(ExchangeServiceGrpc.getServiceDescriptor().getMethods());
         for (FileDescriptorProto file : files.getFileList()) {
             for (ServiceDescriptorProto service : file.getServiceList()) {
                 ServiceDescriptor methods = (ServiceDescriptor)
@@ -291,7 +316,7 @@ class EveryCallIT extends HealthyCluster {
         return "Basic " + Base64.getEncoder().encodeToString(userAndPassword.getBytes(UTF_8));
     }
 
-    /** How a call with an empty request ends; OK as soon as it is answered. */
+    /** How a call with the least request ends; OK as soon as it is answered. */
     private static <Q, R> Status.Code status(MethodDescriptor<Q, R> method, @Nullable String authorization) {
         Metadata headers = new Metadata();
         if (authorization != null) {
@@ -313,7 +338,8 @@ class EveryCallIT extends HealthyCluster {
                 },
                 headers);
         call.request(1);
-        call.sendMessage(method.parseRequest(InputStream.nullInputStream()));
+        Message request = REQUESTS.getOrDefault(method.getBareMethodName(), Empty.getDefaultInstance());
+        call.sendMessage(method.parseRequest(request.toByteString().newInput()));
         call.halfClose();
         Status.Code code = ended.join();
         call.cancel("the answer is known", null);

@@ -79,6 +79,24 @@ class ExchangePermissionsIT extends HealthyCluster {
     }
 
     @Test
+    void shouldAskForAQueueThatHasTheNameOfALaterGroup() {
+        String declaration = "{'declaration': {'name': 'late::readers', 'autoDelete': true}}";
+        prepare("/v1/queues", declaration);
+        client.topics().create("late", 1, 1);
+        prepare("/v1/topics/late/queueGroups", "{'name': 'readers'}");
+
+        assertNeeds("/v1/queues", declaration, "create topic late_-3A_-3Areaders");
+    }
+
+    /** It would be stored as a question mark, under the permissions of another name. */
+    @Test
+    void shouldRefuseANameWithHalfACharacter() {
+        String exchange = "{'exchange': {'name': 'half\\ud800', 'type': 'direct'}}";
+
+        assertThat(post(administrator, "/v1/exchanges", exchange).status()).isEqualTo(400);
+    }
+
+    @Test
     void shouldAskForBothEndsOfABinding() {
         prepare("/v1/queues", "{'declaration': {'name': 'listener', 'autoDelete': true}}");
 

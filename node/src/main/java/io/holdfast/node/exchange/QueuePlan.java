@@ -59,6 +59,9 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
     public Step<DeclaredQueue> apply(MetadataImage image) {
         DeclaredQueue existing =
                 Lookups.namespace(image, declaration.getNamespace()).queue(declaration.getName());
+        if (existing != null) { // the caller was not asked for this if a group has the same name
+            node.access().checkQuietly(context, CALL, List.of(ExchangeAccess.queue(ACTION_CREATE, existing)));
+        }
         if (existing != null && hosts.hasEnded(existing)) {
             return new Step.First<>(QueueRemoval.command(List.of(existing)).build());
         }

@@ -105,10 +105,19 @@ final class TopologyChanges {
                             ? afterFailure(failure)
                             : switch (reply.getResult()) {
                                 case METADATA_RESULT_DONE -> ifDone.apply(reply);
-                                case METADATA_RESULT_VERSION_MISMATCH -> decide();
+                                case METADATA_RESULT_VERSION_MISMATCH -> decideAgain();
                                 default -> throw Refusal.invalid(reply.getMessage());
                             })
                     .thenCompose(next -> next);
+        }
+
+        private CompletableFuture<T> decideAgain() {
+            if (context.left().isZero()) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "try again in a moment: other changes of the same declaration came first");
+            }
+            return decide();
         }
 
         /** If the leader has died with the command, the metadata tell whether it took effect. */

@@ -34,6 +34,9 @@ final class TopologyLimits {
         if (name.length() > NAME_BYTES_MAX || name.getBytes(UTF_8).length > NAME_BYTES_MAX) {
             throw Refusal.invalid("shorten the " + what + " to " + NAME_BYTES_MAX + " bytes");
         }
+        if (!UTF_8.newEncoder().canEncode(name)) { // JSON can express it, but the row would get another name
+            throw Refusal.invalid("write the " + what + " in valid Unicode: it has half of a surrogate pair");
+        }
     }
 
     static void checkNewNamespace(MetadataImage image, String name) {
