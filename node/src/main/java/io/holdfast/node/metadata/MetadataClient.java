@@ -35,7 +35,9 @@ public final class MetadataClient {
     private static final long RETRY_MS = 50;
     private static final Duration KNOWN_PATIENCE = Duration.ofSeconds(3);
     private static final long HELLO_MS = 500;
-    private static final long HELLO_AGAIN_MS = 10;
+
+    /** A commit is usually applied within a millisecond or two, so the pauses between looks begin short, and double up to this. */
+    private static final long LOOK_AGAIN_MS_MAX = 8;
 
     private final MetadataReplica replica;
     private final MetadataFollower follower;
@@ -121,17 +123,17 @@ public final class MetadataClient {
     /** Completes when this node has applied this metadata index, so that the caller finds its own change here. */
     public CompletableFuture<Void> applied(long index, Duration timeout) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        awaitApplied(index, System.nanoTime() + timeout.toNanos(), result);
+        awaitApplied(index, System.nanoTime() + timeout.toNanos(), 1, result);
         return result;
     }
 
-    private void awaitApplied(long index, long deadline, CompletableFuture<Void> result) {
+    private void awaitApplied(long index, long deadline, long pauseMs, CompletableFuture<Void> result) {
         if (replica.appliedIndex() >= index || System.nanoTime() > deadline) {
             // Publishes the applied image now, because the caller may be faster than the usual notification.
             state.publish(replica.image());
             result.complete(null); // a timeout is not a failure, because the command itself is committed
         } else {
-            timer.schedule(() -> awaitApplied(index, deadline, result), 5, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> awaitApplied(index, deadline, longer(pauseMs), result), pauseMs, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -148,14 +150,14 @@ public final class MetadataClient {
         for (NodeRow node : state.image().nodes().values()) {
             if (node.getNodeId() != state.nodeId()) {
                 CompletableFuture<Void> there = new CompletableFuture<>();
-                awaitAppliedBy(node, index, deadline, there);
+                awaitAppliedBy(node, index, deadline, 1, there);
                 nodes.add(there);
             }
         }
         return CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new));
     }
 
-    private void awaitAppliedBy(NodeRow node, long index, long deadline, CompletableFuture<Void> result) {
+    private void awaitAppliedBy(NodeRow node, long index, long deadline, long pauseMs, CompletableFuture<Void> result) {
         if (state.isDown(node.getNodeId()) || System.nanoTime() > deadline) {
             result.complete(null);
             return;
@@ -168,11 +170,15 @@ public final class MetadataClient {
                         result.complete(null);
                     } else {
                         timer.schedule(
-                                () -> awaitAppliedBy(node, index, deadline, result),
-                                HELLO_AGAIN_MS,
+                                () -> awaitAppliedBy(node, index, deadline, longer(pauseMs), result),
+                                pauseMs,
                                 TimeUnit.MILLISECONDS);
                     }
                 });
+    }
+
+    private static long longer(long pauseMs) {
+        return Math.min(2 * pauseMs, LOOK_AGAIN_MS_MAX);
     }
 
     private <T> void attempt(Supplier<CompletableFuture<T>> action, long deadline, CompletableFuture<T> result) {
