@@ -97,8 +97,12 @@ class EveryCallIT extends HealthyCluster {
     private static final Map<String, Message> REQUESTS = Map.of(
             "Bind", BindRequest.newBuilder().setBinding(BINDING).build(),
             "Unbind", UnbindRequest.newBuilder().setBinding(BINDING).build(),
-            "DeclareExchange", DeclareExchangeRequest.newBuilder().setExchange(Exchange.newBuilder().setName("missing")).build(),
-            "DeleteExchange", DeleteExchangeRequest.newBuilder().setName("missing").build());
+            "DeclareExchange",
+                    DeclareExchangeRequest.newBuilder()
+                            .setExchange(Exchange.newBuilder().setName("missing"))
+                            .build(),
+            "DeleteExchange",
+                    DeleteExchangeRequest.newBuilder().setName("missing").build());
 
     private static ManagedChannel channel;
 

@@ -76,6 +76,12 @@ public final class MetadataImage {
         return version;
     }
 
+    /** True only if nothing but {@link #namespaces} differs. It compares no rows, so it can be false for equal copies. */
+    public boolean differsAtMostInNamespaces(MetadataImage other) {
+        return MetadataSections.ALL.stream()
+                .allMatch(one -> one.type() == Namespaces.class || section(one.type()) == other.section(one.type()));
+    }
+
     /** @throws IllegalArgumentException if {@link MetadataSections} does not list the section */
     <S extends MetadataSection> S section(Class<S> type) {
         S section = sections.getInstance(type);

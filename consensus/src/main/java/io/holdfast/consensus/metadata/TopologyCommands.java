@@ -169,7 +169,7 @@ final class TopologyCommands {
         return after;
     }
 
-    /** The queue goes with its group. A topic that has got another group meanwhile stays. */
+    /** The queue goes with its group. A topic that has got another group meanwhile stays, and so do dead letters of an earlier topic. */
     private MetadataImage without(MetadataImage before, LoggedPlace place) {
         MetadataImage after = new QueueGroupCommands(before, context)
                 .delete(DeleteGroupCommand.newBuilder()
@@ -183,6 +183,7 @@ final class TopologyCommands {
         TopicRow letters = after.topic(DeadLetterTopics.name(place.getTopic(), place.getGroup()));
         return letters != null
                         && letters.getDeadLettersOf() != 0
+                        && letters.getTopicId() > place.getTopicId()
                         && after.groups().of(letters.getName()).isEmpty()
                 ? new TopicCommands(after, context).delete(letters.getName())
                 : after;

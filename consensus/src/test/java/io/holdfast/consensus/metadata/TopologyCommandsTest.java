@@ -143,6 +143,15 @@ class TopologyCommandsTest {
     }
 
     @Test
+    void shouldLeaveDeadLettersThatWereThereBeforeTheQueue() throws IOException {
+        topic(CreateTopicCommand.newBuilder().setName("jobs.declared.dlq").setDeadLettersOf(77));
+
+        delete(logged("/", "jobs", 0).getQueue());
+
+        assertThat(image.topics()).containsOnlyKeys("jobs.declared.dlq");
+    }
+
+    @Test
     void shouldLeaveATopicThatWasThereBeforeOrHasAnotherGroup() throws IOException {
         DeclaredQueue attached = logged(
                         "/", "old", topic(CreateTopicCommand.newBuilder().setName("old")))
@@ -277,6 +286,19 @@ class TopologyCommandsTest {
         assertThat(root().bytes()).isEqualTo(bytes);
         assertThat(root().toRow()).isEqualTo(Namespace.create("/", 0).toRow());
         assertThat(image.events().changes()).isEmpty();
+    }
+
+    @Test
+    void shouldTellChangesThatMoveNoReplica() throws IOException {
+        MetadataImage before = image;
+        DeclaredQueue queue = temporary("replies");
+        apply(inRoot().setBind(binding("amq.fanout", "replies")));
+        delete(queue);
+        assertThat(image.differsAtMostInNamespaces(before)).isTrue();
+
+        logged("/", "jobs", 0);
+
+        assertThat(image.differsAtMostInNamespaces(before)).isFalse();
     }
 
     @Test

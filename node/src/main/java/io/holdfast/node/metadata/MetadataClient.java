@@ -133,7 +133,8 @@ public final class MetadataClient {
             state.publish(replica.image());
             result.complete(null); // a timeout is not a failure, because the command itself is committed
         } else {
-            timer.schedule(() -> awaitApplied(index, deadline, longer(pauseMs), result), pauseMs, TimeUnit.MILLISECONDS);
+            timer.schedule(
+                    () -> awaitApplied(index, deadline, longer(pauseMs), result), pauseMs, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -59,8 +59,8 @@ public final class ReplicaReconciler implements Closeable {
     private final LeaderSpread leaders;
     private final PartitionSplits splits;
     private final ReplicaDeletions deletions;
-    private long passedVersion = -1;
-    private long upkeptVersion = -1;
+    private @Nullable MetadataImage passed;
+    private @Nullable MetadataImage upkept;
     private int upkeeps;
     private volatile @Nullable ScheduledFuture<?> ticks;
     private final Runnable watcher = this::trigger;
@@ -132,7 +132,7 @@ public final class ReplicaReconciler implements Closeable {
 
     private void pass() {
         MetadataImage image = state.image();
-        if (image.version() == passedVersion) {
+        if (!isNews(image, passed)) {
             return;
         }
         boolean complete = true;
@@ -168,7 +168,12 @@ public final class ReplicaReconciler implements Closeable {
                 retire(here.getValue());
             }
         }
-        passedVersion = complete ? image.version() : -1;
+        passed = complete ? image : null;
+    }
+
+    /** Temporary queues and bindings change often, and move no replica. */
+    private static boolean isNews(MetadataImage image, @Nullable MetadataImage known) {
+        return known == null || !image.differsAtMostInNamespaces(known);
     }
 
     private void forget(GroupId group) {
@@ -240,8 +245,8 @@ public final class ReplicaReconciler implements Closeable {
     private void upkeep() {
         MetadataImage image = state.image();
         // Hibernated replicas rarely change by themselves, so not every round checks them.
-        boolean everyone = image.version() != upkeptVersion || upkeeps++ % HIBERNATED_TICKS == 0;
-        upkeptVersion = image.version();
+        boolean everyone = isNews(image, upkept) || upkeeps++ % HIBERNATED_TICKS == 0;
+        upkept = image;
         checkpoints.beginRound(nowMs());
         state.replicas().forEach((group, replica) -> {
             if ((!replica.isOpen() && !everyone) || deletions.isPending(replica)) {
