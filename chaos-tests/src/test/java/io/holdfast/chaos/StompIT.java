@@ -6,8 +6,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Delivery;
 import io.holdfast.chaos.StompWire.Frame;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.v1.DeclareNamespaceRequest;
+import io.holdfast.v1.DeleteNamespaceRequest;
+import io.holdfast.v1.ExchangeServiceGrpc;
 import io.nats.client.Connection;
 import io.nats.client.Subscription;
 import java.io.IOException;
@@ -15,14 +21,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +44,7 @@ class StompIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.STOMP, RunningCluster.NATS));
+        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.STOMP, RunningCluster.NATS, RunningCluster.AMQP));
         client = cluster.connect();
         RunningCluster.await(
                 "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
@@ -225,6 +227,40 @@ class StompIT {
     }
 
     @Test
+    void shouldAnswerAnAmqpClientInAVirtualHostUntilThatIsDeleted() throws Exception {
+        var exchanges = ExchangeServiceGrpc.newBlockingStub(cluster.channel(1));
+        exchanges.declareNamespace(
+                DeclareNamespaceRequest.newBuilder().setName("shop").build());
+        StompWire service = connect(2, "host:shop");
+        service.confirmed("SUBSCRIBE", "", "id:1", "destination:/queue/ask", "durable:false");
+        try (AmqpClients amqp = new AmqpClients()) {
+            Channel caller = amqp.connect(cluster.amqpAddress(3), factory -> factory.setVirtualHost("shop"))
+                    .createChannel();
+            BlockingQueue<Delivery> replies = AmqpClients.consume(caller, "amq.rabbitmq.reply-to", true);
+            AMQP.BasicProperties asking = new AMQP.BasicProperties.Builder()
+                    .replyTo("amq.rabbitmq.reply-to")
+                    .correlationId("c")
+                    .headers(Map.of("count", 3, "tags", List.of("a"), "subscription", "forged"))
+                    .build();
+            caller.basicPublish("", "ask", asking, new byte[0]);
+
+            Frame request = service.next();
+            assertThat(request.headers())
+                    .containsAllEntriesOf(Map.of("correlation-id", "c", "count", "3", "subscription", "1"))
+                    .containsKey("tags");
+            service.write("SEND", "", "destination:" + request.header("reply-to"), "correlation-id:c");
+            assertThat(AmqpClients.next(replies).getProperties().getCorrelationId())
+                    .isEqualTo("c");
+        }
+        StompWire idle = connect(2, "host:shop");
+
+        exchanges.deleteNamespace(
+                DeleteNamespaceRequest.newBuilder().setName("shop").build());
+
+        assertThat(idle.next().outcome()).isEqualTo("not_found");
+    }
+
+    @Test
     void shouldRefuseWhatDoesNotExist() throws IOException {
         assertThat(List.of(
                         connect(1).ask("SEND", "", "destination:/exchange/missing/a"),
@@ -242,44 +278,9 @@ class StompIT {
         return URI.create(cluster.httpUrl(1).replaceFirst("^http", "ws")).resolve("/ws");
     }
 
-    /** Each message begins with its kind. */
-    private static final class Messages implements WebSocket.Listener {
-        private final BlockingQueue<String> whole = new LinkedBlockingQueue<>();
-        private final StringBuilder parts = new StringBuilder();
-
-        @Override
-        public CompletionStage<?> onText(WebSocket socket, CharSequence part, boolean isLast) {
-            return add(socket, "text ", part, isLast);
-        }
-
-        @Override
-        public CompletionStage<?> onBinary(WebSocket socket, ByteBuffer part, boolean isLast) {
-            return add(socket, "binary ", ISO_8859_1.decode(part), isLast);
-        }
-
-        @Override
-        public CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
-            return add(socket, "close " + code, "", true);
-        }
-
-        private CompletionStage<?> add(WebSocket socket, String kind, CharSequence part, boolean isLast) {
-            parts.append(part);
-            if (isLast) {
-                whole.add(kind + parts);
-                parts.setLength(0);
-            }
-            socket.request(1);
-            return null;
-        }
-
-        String next() throws InterruptedException {
-            return whole.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        }
-    }
-
     @Test
     void shouldServeWebSocketOnTheHttpPort() throws Exception {
-        Messages messages = new Messages();
+        WebSocketMessages messages = new WebSocketMessages();
         WebSocket socket = webSocket()
                 .subprotocols("v10.stomp", "v11.stomp", "v12.stomp")
                 .buildAsync(webSocketUri(), messages)
@@ -311,7 +312,8 @@ class StompIT {
                 webSocket().subprotocols("chat"));
 
         refused.forEach((status, builder) -> assertThatThrownBy(
-                        () -> builder.buildAsync(webSocketUri(), new Messages()).join())
+                        () -> builder.buildAsync(webSocketUri(), new WebSocketMessages())
+                                .join())
                 .cause()
                 .isInstanceOfSatisfying(
                         WebSocketHandshakeException.class,

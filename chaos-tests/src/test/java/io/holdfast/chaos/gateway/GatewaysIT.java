@@ -14,6 +14,7 @@ import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.StompWire;
+import io.holdfast.chaos.WebSocketMessages;
 import io.holdfast.chaos.gateway.Operations.Need;
 import io.holdfast.chaos.gateway.Operations.Row;
 import io.holdfast.client.HoldfastClient;
@@ -27,6 +28,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -688,6 +692,30 @@ class GatewaysIT {
                     assertThat(refused.connect(headers).outcome()).isEqualTo("Bad CONNECT");
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldCheckTheLoginOfStompClientsOverEncryptedWebSocket() throws Exception {
+        Login login = newUser(scene(Protocol.GRPC));
+
+        assertThat(answerOverWebSocket(login, Login.PASSWORD)).startsWith("CONNECTED\n");
+        assertThat(answerOverWebSocket(login, "guessed")).startsWith("ERROR\nmessage:Bad CONNECT\n");
+    }
+
+    private static String answerOverWebSocket(Login login, String password) throws Exception {
+        WebSocketMessages messages = new WebSocketMessages();
+        WebSocket socket = HttpClient.newBuilder()
+                .sslContext(login.tls())
+                .build()
+                .newWebSocketBuilder()
+                .buildAsync(URI.create(cluster.httpUrl(Login.NODE).replaceFirst("^https?", "wss") + "/ws"), messages)
+                .join();
+        try {
+            socket.sendText("CONNECT\nlogin:" + login.user() + "\npasscode:" + password + "\n\n\0", true);
+            return messages.next().replaceFirst("^text ", "");
+        } finally {
+            socket.abort();
         }
     }
 
