@@ -1,11 +1,12 @@
 # Functions that start and stop three nodes of RabbitMQ, after lib.sh. They are under BENCH_WORK/rabbitmq, and listen on loopback.
-rabbit=$work/rabbitmq
+# shellcheck shell=sh
+rabbit=${work:?}/rabbitmq
 export ERL_EPMD_ADDRESS=127.0.0.1 ERL_EPMD_PORT=21569
 # Debian's command changes the user, so the script calls the original one.
 bin=$(dirname "$(readlink -f /usr/lib/rabbitmq/bin/rabbitmq-server 2> /dev/null || command -v rabbitmq-server)")
 
 rabbit_env() {
-  export HOME="$rabbit/home" RABBITMQ_NODENAME="hf$1@localhost" RABBITMQ_NODE_PORT=2156$1 RABBITMQ_DIST_PORT=2157$1 \
+  export HOME="$rabbit/home" RABBITMQ_NODENAME="hf$1@localhost" RABBITMQ_NODE_PORT="2156$1" RABBITMQ_DIST_PORT="2157$1" \
     RABBITMQ_MNESIA_BASE="$rabbit/node$1/db" RABBITMQ_LOG_BASE="$rabbit/node$1/log" RABBITMQ_NODE_IP_ADDRESS=127.0.0.1 \
     RABBITMQ_CONFIG_FILE="$rabbit/rabbit" RABBITMQ_ENABLED_PLUGINS_FILE="$rabbit/plugins" \
     RABBITMQ_GENERATED_CONFIG_DIR="$rabbit/node$1/generated" RABBITMQ_CONF_ENV_FILE="$rabbit/none" \
@@ -32,7 +33,7 @@ up_rabbitmq() {
   for i in 1 2 3; do
     (
       rabbit_env $i
-      for attempt in $(seq 60); do
+      for _ in $(seq 60); do
         timeout 60 "$bin/rabbitmqctl" -q await_startup > "$rabbit/await.log" 2>&1 && exit 0
         sleep 1
       done
@@ -42,14 +43,14 @@ up_rabbitmq() {
   done
   sleep 5
   pids=$(awk 1 "$rabbit"/node?/pid | paste -sd, -) # the files end without a newline
+  # shellcheck disable=SC2034 # for the caller
   servers=127.0.0.1:21561,127.0.0.1:21562,127.0.0.1:21563
 }
 
 down_rabbitmq() {
-  # shellcheck disable=SC2046 # a list
-  kill $(echo "$pids" | tr , ' ') 2> /dev/null || true
+  echo "$pids" | tr , ' ' | xargs kill 2> /dev/null || true
   sleep 5
-  kill -9 $(echo "$pids" | tr , ' ') 2> /dev/null || true
+  echo "$pids" | tr , ' ' | xargs kill -9 2> /dev/null || true
   epmd -port $ERL_EPMD_PORT -kill > /dev/null 2>&1 || true
   rm -rf "$rabbit"/node?
 }
