@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -32,19 +32,15 @@ final class EarlyLeases {
     private final Dispatcher dispatcher;
     private final RecordCache.View records;
     private final ReadyWaiters waiters;
-    private final GiveBack giveBack;
+    private final BiConsumer<Long, List<LeasedRecord>> giveBack;
 
-    /** Releases leases that their member does not get. */
-    interface GiveBack {
-        CompletableFuture<?> release(long groupId, List<LeasedRecord> leased);
-    }
-
+    /** @param giveBack releases leases, by group id, if their member no longer waits */
     EarlyLeases(
             QueuePartition partition,
             Dispatcher dispatcher,
             RecordCache.View records,
             ReadyWaiters waiters,
-            GiveBack giveBack) {
+            BiConsumer<Long, List<LeasedRecord>> giveBack) {
         this.partition = partition;
         this.dispatcher = dispatcher;
         this.records = records;
@@ -178,20 +174,10 @@ final class EarlyLeases {
         }
         dispatcher.served(claim.groupId, claim.member, claim.terms, leased.size());
         if (!tooMany.isEmpty()) {
-            CompletableFuture<?> released = giveBack.release(claim.groupId, tooMany);
-            if (leaseMs == KeptLeases.LEASE_MS) {
-                // Such a member expects the order of the log. Its next request must not be decided without these
-                // records.
-                released.whenComplete((ok, failure) -> answer(claim, leased));
-                return;
-            }
+            giveBack.accept(claim.groupId, tooMany);
         }
-        answer(claim, leased);
-    }
-
-    private void answer(Claim claim, List<LeasedRecord> leased) {
         if (!claim.answer.test(leased) && !leased.isEmpty()) {
-            giveBack.release(claim.groupId, leased);
+            giveBack.accept(claim.groupId, leased);
         }
     }
 }

@@ -174,8 +174,8 @@ public final class QueueCoordinator {
     }
 
     /** Releases leases, as their member could do itself. */
-    public CompletableFuture<?> release(long groupId, List<LeasedRecord> leased) {
-        return settle(
+    public void release(long groupId, List<LeasedRecord> leased) {
+        settle(
                 groupId,
                 leased.stream()
                         .map(record -> LeaseSettlement.newBuilder()

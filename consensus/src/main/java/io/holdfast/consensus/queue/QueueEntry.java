@@ -33,13 +33,15 @@ final class QueueEntry {
     private final QueueCommand.Builder command;
     private final List<Proposed> proposed = new ArrayList<>();
     private final Map<Long, @Nullable RecordSelector> choices = new HashMap<>();
-    /** Requests that must be decided after this entry, because it starts or resets their group, or moves its cursor; by group. */
+    /** Requests that must be decided after this entry, because it starts or resets their group, moves its cursor or returns records; by group. */
     private final Map<Long, List<Acquire>> postponed = new HashMap<>();
 
     /** How many records the entry leases from those that exist, by group. */
     private final Map<Long, Long> chosenCounts = new HashMap<>();
     /** Groups whose last record the entry leases. */
     private final Set<Long> exhausted = new HashSet<>();
+    /** Groups in which the entry releases records that no consumer has seen. Later records must not overtake them. */
+    private final Set<Long> returning = new HashSet<>();
     /** Requests for which there are no records now. */
     private final List<Acquire> unserved = new ArrayList<>();
 
@@ -63,20 +65,37 @@ final class QueueEntry {
         command = QueueCommand.newBuilder().setClockMs(nowMs);
     }
 
-    /** Decides all requests in order. Answers those that need no entry at once, except the ones that {@link #takeUnserved} returns. */
+    /**
+     * Decides all requests in order, but those for kept leases last, when it is known which records return. Answers those that need no entry
+     * at once, except the ones that {@link #takeUnserved} returns.
+     */
     void decide() {
+        List<QueueRequest> last = new ArrayList<>();
         for (QueueRequest request : requests) {
-            if (bytes >= CommandQueue.COMMAND_BYTES_FULL) {
-                surplus.add(request);
-            } else if (request instanceof Acquire acquire) {
-                decide(acquire);
-            } else if (request instanceof Change change) {
-                decide(change);
-            } else if (request instanceof Time) {
-                tellsTime = true;
+            if (request instanceof Acquire acquire && isKept(acquire)) {
+                last.add(request);
+            } else {
+                decideIfRoom(request);
             }
         }
+        last.forEach(this::decideIfRoom);
         discardExpired();
+    }
+
+    private static boolean isKept(Acquire acquire) {
+        return acquire.terms().leaseMs() == KeptLeases.LEASE_MS;
+    }
+
+    private void decideIfRoom(QueueRequest request) {
+        if (bytes >= CommandQueue.COMMAND_BYTES_FULL) {
+            surplus.add(request);
+        } else if (request instanceof Acquire acquire) {
+            decide(acquire);
+        } else if (request instanceof Change change) {
+            decide(change);
+        } else if (request instanceof Time) {
+            tellsTime = true;
+        }
     }
 
     /** Settles records that were passed over because their time to live has expired. */
@@ -118,7 +137,7 @@ final class QueueEntry {
 
     /** Whether this entry already assigns the group's available records. */
     boolean hasDecidedAbout(long groupId) {
-        return choices.containsKey(groupId) || postponed.containsKey(groupId);
+        return choices.containsKey(groupId) || postponed.containsKey(groupId) || returning.contains(groupId);
     }
 
     /** Whether the entry leases all records that the group has ready, if the group delivers them by offset. */
@@ -157,7 +176,9 @@ final class QueueEntry {
             change.result().complete(QueueResult.getDefaultInstance());
         } else {
             propose(operation, new Proposed(change.result()::complete, change.result()::completeExceptionally));
-            if (operation.hasSeek()) {
+            if (operation.getSettle().getUnseen()) {
+                returning.add(operation.getGroupId());
+            } else if (operation.hasSeek()) {
                 postponed.putIfAbsent(operation.getGroupId(), new ArrayList<>());
             }
         }
@@ -179,6 +200,9 @@ final class QueueEntry {
         if (policy == null) {
             acquire.result().completeExceptionally(Dispatcher.noSuchGroup());
             return;
+        }
+        if (isKept(acquire) && returning.contains(acquire.groupId())) {
+            postponed.putIfAbsent(acquire.groupId(), new ArrayList<>());
         }
         List<Acquire> later = postponed.get(acquire.groupId());
         if (later != null) {

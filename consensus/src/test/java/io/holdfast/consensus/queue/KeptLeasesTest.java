@@ -110,6 +110,22 @@ class KeptLeasesTest {
     }
 
     @Test
+    void shouldGetRecordsThatWereLeasedForAWaitThatHadEndedBeforeLaterOnes() {
+        CompletableFuture<List<LeasedRecord>> wait = queues.coordinator.whenReady(GROUP, FEED, terms(2));
+        queues.partition.slow = true;
+        queues.partition.waiting.addAll(List.of("", "", ""));
+        queues.partition.proposeWaiting();
+        wait.cancel(false);
+        CompletableFuture<List<LeasedRecord>> next = take(1);
+
+        while (!queues.partition.proposed.isEmpty()) {
+            queues.partition.applyNext();
+        }
+
+        assertThat(offsets(next)).containsExactly(0L);
+    }
+
+    @Test
     void shouldGetASuspectRecordBesideOthers() {
         queues.failuresMax = 2;
         queues.partition.append("", "");
