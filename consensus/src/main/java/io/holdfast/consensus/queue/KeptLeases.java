@@ -29,7 +29,7 @@ public final class KeptLeases {
     public static final long LEASE_MS = 1L << 45;
 
     /** The names of members that take such leases begin with this. Their leases never expire, so no record is leased to them alone. */
-    public static final String MEMBER_PREFIX = "connections@";
+    public static final String MEMBER_PREFIX = "connections@node-";
 
     /** Far below the limit of waiting requests. */
     private static final int RELEASES_AT_ONCE = 5_000;
@@ -59,8 +59,9 @@ public final class KeptLeases {
         this.waiters = waiters;
     }
 
-    static boolean isMember(String member) {
-        return member.startsWith(MEMBER_PREFIX);
+    /** Whether the name has the form that nodes use. No client may have such a name. */
+    public static boolean isMember(String member) {
+        return member.startsWith(MEMBER_PREFIX) && member.contains("/");
     }
 
     /** False for a lease that a transaction has frozen, because the end of the transaction decides about it. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Leases without an end. */
 class KeptLeasesTest {
-    private static final String FEED = KeptLeases.MEMBER_PREFIX + "a";
+    private static final String FEED = KeptLeases.MEMBER_PREFIX + "1/1000/1";
     private static final KeptLeases.Holder HOLDER = new KeptLeases.Holder(GROUP, FEED);
 
     private final TestQueues queues = new TestQueues();

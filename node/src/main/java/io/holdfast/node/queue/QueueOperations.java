@@ -3,6 +3,7 @@ package io.holdfast.node.queue;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.queue.KeptLeases;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -168,6 +169,10 @@ public final class QueueOperations implements ReceiveCall.Queues {
     static void check(PollRequest request) {
         if (request.getMember().isEmpty() || request.getMember().length() > MEMBER_CHARACTERS_MAX) {
             throw Refusal.invalid("use a member name with 1 to " + MEMBER_CHARACTERS_MAX + " characters");
+        }
+        if (KeptLeases.isMember(request.getMember())) {
+            throw Refusal.invalid("use another member name: nodes use names like '" + request.getMember()
+                    + "' for the consumers of AMQP and STOMP");
         }
         if (request.getRecordsMax() < 0 || request.getRecordsMax() > RECORDS_MAX) {
             throw Refusal.invalid("request at most " + RECORDS_MAX + " records");
