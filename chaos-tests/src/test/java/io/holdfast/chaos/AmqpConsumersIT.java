@@ -165,6 +165,38 @@ class AmqpConsumersIT extends HealthyCluster {
     }
 
     @Test
+    void shouldNotLetAGetThatFoundNothingKeepTheTurnOfASingleActiveConsumer() throws Exception {
+        Channel publisher = declare("turn", Map.of("x-single-active-consumer", true));
+        assertThat(channel(2).basicGet("turn", true)).isNull();
+
+        publish(publisher, "turn", "a");
+
+        assertThat(channel(3).basicGet("turn", true)).isNotNull();
+    }
+
+    @Test
+    void shouldAcknowledgeAndPublishInOneTransaction() throws Exception {
+        Channel publisher = declare("orders", Map.of());
+        declare("invoices", Map.of());
+        publish(publisher, "orders", "a", "b");
+        Channel worker = channel(2);
+        worker.basicQos(1);
+        worker.txSelect();
+        BlockingQueue<Delivery> orders = consume(worker, "orders", false);
+
+        worker.basicAck(next(orders).getEnvelope().getDeliveryTag(), false);
+        worker.basicPublish("", "invoices", null, "for a".getBytes(UTF_8));
+        worker.txCommit();
+        worker.basicAck(next(orders).getEnvelope().getDeliveryTag(), false);
+        worker.close();
+
+        Delivery uncommitted = next(consume(channel(3), "orders", true));
+        assertThat(text(uncommitted)).isEqualTo("b");
+        assertThat(uncommitted.getEnvelope().isRedeliver()).isTrue();
+        assertThat(text(next(consume(channel(3), "invoices", true)))).isEqualTo("for a");
+    }
+
+    @Test
     void shouldShareTheCreditOfAChannelBetweenQueues() throws Exception {
         Channel publisher = declare("idle", Map.of());
         declare("busy", Map.of());

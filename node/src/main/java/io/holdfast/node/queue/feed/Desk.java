@@ -182,14 +182,14 @@ final class Desk {
                     .setDelivered(leased.delivered())
                     .setRecord(RecordConversion.toApi(leased.record())));
         }
+        if (isExclusive() && seat != active) {
+            kept().left(holder(seat)); // a get takes the turn even if it finds nothing
+        }
         if (records.isEmpty()) {
             return response.build();
         }
-        if (isExclusive() && seat == active) {
-            response.setActiveId(seat.attendance.getCandidate().getId());
-        } else if (isExclusive()) {
-            response.setActiveId(Feed.NOBODY);
-            kept().left(holder(seat));
+        if (isExclusive()) {
+            response.setActiveId(seat == active ? seat.attendance.getCandidate().getId() : Feed.NOBODY);
         }
         return request.getMode() == TakeMode.TAKE_MODE_GET
                 ? response.setRemaining(progress().getReady()).build()
