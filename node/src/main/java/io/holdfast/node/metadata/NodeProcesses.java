@@ -30,9 +30,11 @@ public final class NodeProcesses {
         return latest.getOrDefault(node, 0L);
     }
 
+    /** An answer corrects {@link #ended}: a firewall or a proxy can refuse connections for a process that still runs. */
     public void answered(int node, long process) {
         Long before = latest.put(node, process);
-        if (before == null || before != process) {
+        boolean isBack = ended.remove(node, process);
+        if (isBack || before == null || before != process) {
             changed.run();
         }
     }

@@ -2,6 +2,7 @@ package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.KeptLeases;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
@@ -77,18 +78,27 @@ final class Desks {
     }
 
     CompletableFuture<AttendResponse> attend(AttendRequest request) {
-        return desk(request.getGroupId(), request.getPartition()).attend(request);
+        return deskFor(request.getAttendance().getMember(), request.getGroupId(), request.getPartition())
+                .attend(request);
     }
 
     CompletableFuture<TakeResponse> take(TakeRequest request) {
-        return desk(request.getGroupId(), request.getPartition()).take(request).thenApply(taken -> {
-            queues.countAcquired(taken.getRecordsCount());
-            return taken;
-        });
+        return deskFor(request.getMember(), request.getGroupId(), request.getPartition())
+                .take(request)
+                .thenApply(taken -> {
+                    queues.countAcquired(taken.getRecordsCount());
+                    return taken;
+                });
     }
 
     CompletableFuture<QueueCounts> count(CountQueueRequest request) {
         return desk(request.getGroupId(), request.getPartition()).counts(request.getIsUse());
+    }
+
+    private Desk deskFor(String member, long groupId, int partition) {
+        Desk desk = desk(groupId, partition);
+        gone.called(desk.replica().group().group(), new KeptLeases.Holder(groupId, member));
+        return desk;
     }
 
     private Desk desk(long groupId, int partition) {

@@ -6,7 +6,9 @@ import io.holdfast.consensus.queue.KeptLeases;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +17,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides which feeds have gone with their node, and releases their leases in the partitions that this node leads. A process that has
- * ended is gone at once. A node that only does not answer may be paused, so it keeps its leases for a while. Any thread.
+ * ended is gone at once. A node that only does not answer may be paused, so it keeps its leases for a while. So does a feed
+ * that no longer calls. Any thread.
  */
 final class GoneFeeds {
     static final Duration SILENCE_MAX = Duration.ofSeconds(30);
@@ -24,12 +27,24 @@ final class GoneFeeds {
     private final LongSupplier nanoTime;
     private final Map<Integer, Long> silentSince = new ConcurrentHashMap<>();
     private final Map<Release, CompletableFuture<Void>> releasing = new ConcurrentHashMap<>();
+    private final QuietHolders<Release> quiet;
 
     private record Release(GroupId partition, KeptLeases.Holder holder) {}
 
     GoneFeeds(ClusterState state, LongSupplier nanoTime) {
         this.state = state;
         this.nanoTime = nanoTime;
+        quiet = new QuietHolders<>(nanoTime);
+    }
+
+    /** Refuses a feed whose calls arrive although its node does not answer, because it would lose each lease at once. */
+    void called(GroupId partition, KeptLeases.Holder holder) {
+        if (isGone(holder.member())) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again later: the leader of the queue cannot reach the node of this consumer");
+        }
+        quiet.called(new Release(partition, holder));
     }
 
     boolean isGone(String member) {
@@ -53,6 +68,7 @@ final class GoneFeeds {
     /** Whether {@link #sweep} can have anything to do. */
     boolean hasWork() {
         return !silentSince.isEmpty()
+                || !quiet.isEmpty()
                 || state.openReplicas().stream()
                         .anyMatch(replica -> replica.queues().isActive());
     }
@@ -60,16 +76,26 @@ final class GoneFeeds {
     /** Call it several times per second. */
     void sweep() {
         silentSince.keySet().removeIf(node -> !isSilent(node));
+        Map<Release, ReplicaQueues> holders = new HashMap<>();
         for (PartitionReplica replica : state.openReplicas()) {
             ReplicaQueues queues = replica.queues();
             try {
                 if (queues.isActive() && queues.leads()) {
-                    release(queues);
+                    queues.coordinator()
+                            .kept()
+                            .holders()
+                            .forEach(holder -> holders.put(new Release(queues.group(), holder), queues));
                 }
             } catch (Refusal closedMeanwhile) {
                 // The next leader continues.
             }
         }
+        List<Release> abandoned = quiet.round(holders.keySet());
+        holders.forEach((one, queues) -> {
+            if (isGone(one.holder.member()) || abandoned.contains(one)) {
+                release(queues, one.holder);
+            }
+        });
     }
 
     /** Releases the leases of gone feeds in one partition that this node leads. */

@@ -1,7 +1,10 @@
 package io.holdfast.node.queue.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.queue.KeptLeases;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,16 @@ class GoneFeedsTest {
     }
 
     @Test
+    void shouldServeAProcessThatAnswersAfterItsPortHasRefusedConnections() {
+        state.processes().answered(2, 1000);
+        state.processes().ended(2, 1000);
+
+        state.processes().answered(2, 1000);
+
+        assertThat(gone.isGone(FEED)).isFalse();
+    }
+
+    @Test
     void shouldGiveUpTheFeedsOfEarlierProcesses() {
         long own = state.processes().own();
 
@@ -48,5 +61,7 @@ class GoneFeedsTest {
         steps.pass(Duration.ofSeconds(1));
         assertThat(gone.isGone(FEED)).isTrue();
         assertThat(gone.isGone("a worker")).isFalse();
+        assertThatThrownBy(() -> gone.called(GroupId.ofPartition(1, 0), new KeptLeases.Holder(1, FEED)))
+                .hasMessageContaining("cannot reach");
     }
 }
