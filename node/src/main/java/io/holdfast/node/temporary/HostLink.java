@@ -13,8 +13,10 @@ import io.holdfast.node.request.Errors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,8 +40,11 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
 
     private final AtomicLong lastHold = new AtomicLong();
     private volatile long receivedBytes;
-    /** The last piece of work. Guarded by this object. */
-    private CompletableFuture<Void> last = DONE;
+
+    private final Queue<Supplier<CompletableFuture<Void>>> waiting = new ConcurrentLinkedQueue<>();
+    private final Pump pump = new Pump(this::workOff);
+    /** The work that has begun last. Only for the pump. */
+    private CompletableFuture<Void> current = DONE;
 
     HostLink(Wire<UseResponse> wire, OwnQueues queues, QueueRows rows, Executor executor) {
         super(executor);
@@ -59,18 +64,21 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
     }
 
     private void inTurn(Supplier<CompletableFuture<Void>> work) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletableFuture<Void> before;
-        synchronized (this) {
-            before = last;
-            last = done;
-        }
-        before.thenCompose(ready -> work.get()).whenComplete((result, failure) -> {
-            if (failure != null) {
+        waiting.add(work);
+        pump.run();
+    }
+
+    /** A loop, because thousands of requests can wait for the metadata: a chain of futures would overflow the stack. */
+    private void workOff() {
+        while (current.isDone() && !waiting.isEmpty()) {
+            current = DONE.thenCompose(ready -> waiting.remove().get()).exceptionally(failure -> {
                 failed(failure);
+                return null;
+            });
+            if (!current.isDone()) {
+                current.thenRun(pump);
             }
-            done.complete(null);
-        });
+        }
     }
 
     /** Whether the request can name a queue that this node has yet to learn of. */

@@ -167,6 +167,25 @@ class QueueLinkTest {
     }
 
     @Test
+    void shouldMakeThousandsOfCallsThatHaveWaitedForTheMetadata() {
+        DeclaredQueue late = node.row(declaration("late", Map.of()));
+        link.guestIndex = 1;
+        List<CompletableFuture<Boolean>> adds = new ArrayList<>();
+        for (int i = 0; i < 10_000; i++) {
+            adds.add(new RemoteQueue(link.guest, late).add(message("a"), Duration.ZERO));
+            link.carry();
+        }
+
+        MemoryQueue queue = node.add(late);
+        node.index = 1;
+        node.reached.complete(null);
+        link.carry();
+
+        assertThat(queue.counts(false).join().getReady()).isEqualTo(adds.size());
+        assertThat(adds).allMatch(added -> added.getNow(false));
+    }
+
+    @Test
     void shouldNotMistakeANewQueueForAnOldOneOfTheSameName() {
         node.delete(row);
         MemoryQueue successor = node.queue("work", Map.of());
