@@ -27,6 +27,9 @@ final class Entry {
     /** When its delay ends, and from then on when it expires. */
     long deadline;
 
+    /** It expires on arrival, unless a consumer takes it. */
+    boolean cannotWait;
+
     int deliveries;
 
     Entry(Message message, int priority) {

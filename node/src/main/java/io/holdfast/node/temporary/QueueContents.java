@@ -42,7 +42,7 @@ final class QueueContents {
             return false;
         }
         if (delay.toMillis() <= 0) {
-            return admit(entry, expiry);
+            return admit(entry, expiry, now);
         }
         entry.number = numbered++;
         entry.deadline = now + TimeUnit.MILLISECONDS.toNanos(Math.min(delay.toMillis(), QueueSettings.MILLIS_MAX));
@@ -64,7 +64,7 @@ final class QueueContents {
         return priority == null ? 0 : Ints.constrainToRange(priority, 0, settings.priorityMax());
     }
 
-    private boolean admit(Entry entry, long expiry) {
+    private boolean admit(Entry entry, long expiry, long now) {
         if (settings.overflow() != Overflow.DROP_HEAD && exceedsLimits(1, entry.bodyBytes())) {
             if (settings.overflow() == Overflow.REJECT_PUBLISH_DLX) {
                 deadLetters.add(entry, Cause.MAXLEN);
@@ -75,6 +75,7 @@ final class QueueContents {
         }
         entry.number = numbered++;
         entry.deadline = expiry;
+        entry.cannotWait = expiry <= now;
         ready.add(entry);
         return true;
     }
@@ -93,7 +94,7 @@ final class QueueContents {
         }
         Entry entry = delayed.first();
         delayed.remove(entry);
-        admit(entry, expiry(entry.message, now));
+        admit(entry, expiry(entry.message, now), now);
         return true;
     }
 
@@ -126,8 +127,7 @@ final class QueueContents {
     }
 
     void settle(Entry entry, Verdict verdict, long now) {
-        held--;
-        heldBytes -= entry.bytes;
+        endHold(entry);
         Long deliveryLimit = settings.deliveryLimit();
         if (verdict == Verdict.ACCEPT) {
             memory.giveBack(entry.bytes);
@@ -142,10 +142,20 @@ final class QueueContents {
         }
     }
 
-    /** For a held message that no client has seen. */
+    /** For a held message that no client has seen. One that cannot wait is still owed to the other consumers, before {@link #trim}. */
     void takeBack(Entry entry, long now) {
         entry.deliveries--;
-        settle(entry, Verdict.RELEASE, now);
+        if (entry.cannotWait) {
+            endHold(entry);
+            ready.add(entry);
+        } else {
+            settle(entry, Verdict.RELEASE, now);
+        }
+    }
+
+    private void endHold(Entry entry) {
+        held--;
+        heldBytes -= entry.bytes;
     }
 
     /** Delayed messages stay: they have not arrived yet. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses which consumer of a queue gets the next message: of those with room and the highest priority, the one that has waited longest.
- * With a single active consumer, it is the oldest or none. Not thread-safe.
+ * With a single active consumer, it is that one or none. It stays until it leaves, and the oldest of the highest priority follows, as in a
+ * logged queue. Not thread-safe.
  */
 final class Turns<C> {
     private final String queue;
@@ -24,6 +25,8 @@ final class Turns<C> {
 
     private final NavigableMap<Integer, Set<C>> withRoom = new TreeMap<>(Comparator.reverseOrder());
     private boolean hasExclusive;
+    /** Null if the queue has no single active consumer. */
+    private @Nullable C active;
 
     Turns(String queue, boolean isSingleActive) {
         this.queue = queue;
@@ -43,6 +46,9 @@ final class Turns<C> {
         }
         hasExclusive = isExclusive;
         priorities.put(consumer, priority);
+        if (isSingleActive && active == null) {
+            active = consumer;
+        }
     }
 
     private Refusal refusal(String why) {
@@ -55,7 +61,17 @@ final class Turns<C> {
         setRoom(consumer, false);
         boolean wasConsumer = priorities.remove(consumer) != null;
         hasExclusive &= !wasConsumer;
+        if (consumer.equals(active)) {
+            active = successor();
+        }
         return wasConsumer;
+    }
+
+    private @Nullable C successor() {
+        return priorities.entrySet().stream()
+                .reduce((older, newer) -> newer.getValue() > older.getValue() ? newer : older)
+                .map(Map.Entry::getKey)
+                .orElse(null);
     }
 
     /** A consumer that had no room goes to the end of its line. */
@@ -81,9 +97,7 @@ final class Turns<C> {
         if (withRoom.isEmpty()) {
             return null;
         }
-        C next = (isSingleActive ? priorities.keySet() : withRoom.firstEntry().getValue())
-                .iterator()
-                .next();
+        C next = active != null ? active : withRoom.firstEntry().getValue().iterator().next();
         if (!withRoom.getOrDefault(priorities.get(next), Set.of()).contains(next)) {
             return null;
         }

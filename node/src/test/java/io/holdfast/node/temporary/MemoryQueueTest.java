@@ -73,6 +73,36 @@ class MemoryQueueTest {
     }
 
     @Test
+    void shouldKeepTheSingleActiveConsumerUntilItLeavesAndThenChooseByPriorityAndAge() {
+        MemoryQueue queue = node.queue("work", Map.of("x-single-active-consumer", true));
+        List<Receiver> receivers = IntStream.of(0, 1, 5, 5)
+                .mapToObj(priority -> new Receiver(queue, new ConsumerTerms("test", false, priority, List.of())))
+                .toList();
+
+        add(queue, "a");
+        receivers.get(0).cancel();
+        add(queue, "b");
+
+        assertThat(receivers)
+                .extracting(Receiver::bodies)
+                .containsExactly(List.of("a"), List.of(), List.of("b"), List.of());
+    }
+
+    @Test
+    void shouldGiveAMessageThatCannotWaitToAnotherConsumerIfTheFirstCannotPay() {
+        MemoryQueue queue = node.queue("work", Map.of("x-message-ttl", 0));
+        Credit shared = new Credit(1);
+        Receiver first = new Receiver(queue, shared);
+        Receiver second = new Receiver(queue);
+        shared.take(1, () -> {});
+
+        add(queue, "a");
+
+        assertThat(first.bodies()).isEmpty();
+        assertThat(second.bodies()).containsExactly("a");
+    }
+
+    @Test
     void shouldKeepMessagesFromAReceiverWithoutRoomAndTakeThemBackUnseen() {
         MemoryQueue queue = node.queue("work", Map.of());
         Receiver slow = new Receiver(queue);

@@ -26,7 +26,9 @@ final class QueueModel {
 
     private final QueueSettings settings;
     private final List<Item> delayed = new ArrayList<>();
+    private final boolean isRemote;
     private int arrivals;
+    private @Nullable Consumer active;
 
     static final class Item {
         final String body;
@@ -49,6 +51,7 @@ final class QueueModel {
         final boolean isExclusive;
         int limit;
         int held;
+        boolean wasLowered;
 
         Consumer(Receiver receiver, int priority, boolean isExclusive, int limit) {
             this.receiver = receiver;
@@ -60,8 +63,9 @@ final class QueueModel {
 
     record Hold(Item item, HeldMessage real, @Nullable Consumer consumer) {}
 
-    QueueModel(QueueSettings settings) {
+    QueueModel(QueueSettings settings, boolean isRemote) {
         this.settings = settings;
+        this.isRemote = isRemote;
     }
 
     boolean add(Item item, long delay) {
@@ -102,6 +106,23 @@ final class QueueModel {
                 && !(isExclusive && (!consumers.isEmpty() || settings.isSingleActiveConsumer()));
     }
 
+    void subscribe(Consumer consumer) {
+        consumers.add(consumer);
+        active = active == null ? consumer : active;
+        deliver();
+    }
+
+    void cancel(Consumer consumer) {
+        consumers.remove(consumer);
+        if (consumer == active) {
+            active = consumers.stream()
+                    .sorted(Comparator.comparingInt(other -> -other.priority))
+                    .findFirst()
+                    .orElse(null);
+        }
+        deliver();
+    }
+
     void deliver() {
         ready.sort(Comparator.<Item>comparingInt(item -> -Math.min(item.priority, settings.priorityMax()))
                 .thenComparingInt(item -> item.arrival));
@@ -126,7 +147,7 @@ final class QueueModel {
 
     private List<Consumer> eligible() {
         List<Consumer> withRoom = consumers.stream()
-                .limit(settings.isSingleActiveConsumer() ? 1 : consumers.size())
+                .filter(consumer -> consumer == active || !settings.isSingleActiveConsumer())
                 .filter(consumer -> consumer.held < consumer.limit)
                 .toList();
         int best =
@@ -154,11 +175,25 @@ final class QueueModel {
         } else if (returns) {
             ready.add(hold.item);
         }
-        deliver();
+        if (!isOvertakenByItsCredit(hold)) {
+            deliver();
+        }
         if (hold.consumer != null) {
             hold.consumer.held--;
             deliver();
         }
+    }
+
+    /**
+     * A message comes back before its credit does. But a queue learns of a lower limit only when it offers too much. While that offer travels
+     * over a link, the credit returns, and the consumer can get its message again. Both orders keep all limits.
+     */
+    private boolean isOvertakenByItsCredit(Hold hold) {
+        return isRemote
+                && ready.equals(List.of(hold.item))
+                && consumers.stream().anyMatch(consumer -> consumer.wasLowered)
+                && hold.consumer != null
+                && hold.consumer.receiver.bodies().contains(hold.item.body);
     }
 
     long nextEvent() {

@@ -53,13 +53,6 @@ class TemporaryQueueSimulationTest {
         private final FakeNode node = new FakeNode(FakeNode.ROOMY);
         private final FakeLink link = new FakeLink(node);
         private final Map<Consumer, Credit> credits = new HashMap<>();
-        /**
-         * A queue learns of a lower limit when it offers the next message. The model knows at once. That makes no difference, unless the
-         * message lives for 0 ms, or credit returns while it travels.
-         */
-        private final boolean lowersLimits;
-
-        private final int ttlMin;
         private final DeclaredQueue row;
         private final QueueAccess queue;
         private final QueueModel model;
@@ -67,16 +60,15 @@ class TemporaryQueueSimulationTest {
 
         Run(long seed) {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
-            lowersLimits = seed % 4 == 0;
-            ttlMin = lowersLimits ? 1 : 0;
             row = node.declare(FakeNode.declaration("queue", arguments()));
-            queue = seed % 2 == 1 ? new RemoteQueue(link.guest, row) : node.open(row);
-            model = new QueueModel(QueueSettings.of(row.getDeclaration()));
+            boolean isRemote = seed % 2 == 1;
+            queue = isRemote ? new RemoteQueue(link.guest, row) : node.open(row);
+            model = new QueueModel(QueueSettings.of(row.getDeclaration()), isRemote);
         }
 
         private Map<String, Object> arguments() {
             Map<String, Object> arguments = new HashMap<>();
-            sometimes(arguments, "x-message-ttl", ttlMin + random.nextInt(4) * 20);
+            sometimes(arguments, "x-message-ttl", random.nextInt(4) * 20);
             sometimes(arguments, "x-max-length", random.nextInt(8));
             sometimes(arguments, "x-max-length-bytes", random.nextInt(60));
             sometimes(arguments, "x-overflow", pick(List.of("reject-publish", "reject-publish-dlx")));
@@ -147,7 +139,7 @@ class TemporaryQueueSimulationTest {
 
         private void add() {
             int priority = random.nextInt(5);
-            Long ttlMs = random.nextInt(4) == 0 ? Long.valueOf(ttlMin + random.nextInt(4) * 15L) : null;
+            Long ttlMs = random.nextInt(4) == 0 ? Long.valueOf(random.nextInt(4) * 15L) : null;
             Duration delay = Duration.ofMillis(random.nextInt(6) == 0 ? random.nextInt(50) : 0);
             String body = published++ + "-".repeat(random.nextInt(10));
             Message message = FakeNode.message(body)
@@ -196,18 +188,18 @@ class TemporaryQueueSimulationTest {
             assertThat(receiver.started).isCompleted();
             Consumer consumer = new Consumer(receiver, terms.priority(), terms.isExclusive(), limit);
             credits.put(consumer, credit);
-            model.consumers.add(consumer);
-            model.deliver();
+            model.subscribe(consumer);
         }
 
         private void cancel(Consumer consumer) {
             result(consumer.receiver.cancel());
-            model.consumers.remove(consumer);
-            model.deliver();
+            model.cancel(consumer);
         }
 
         private void changeLimit(Consumer consumer) {
-            consumer.limit = lowersLimits ? random.nextInt(5) : Math.min(8, consumer.limit + 1);
+            int limit = random.nextInt(5);
+            consumer.wasLowered |= limit < consumer.limit;
+            consumer.limit = limit;
             Objects.requireNonNull(credits.get(consumer)).limit(consumer.limit);
             link.carry();
             model.deliver();
