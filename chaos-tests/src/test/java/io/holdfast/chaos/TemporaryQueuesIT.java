@@ -64,6 +64,13 @@ class TemporaryQueuesIT {
         return channel;
     }
 
+    /** A node drops messages for a queue that it has not learned of yet. A passive declaration makes it catch up. */
+    private Channel publisher(int node, String queue) throws Exception {
+        Channel channel = channel(node);
+        channel.queueDeclarePassive(queue);
+        return channel;
+    }
+
     private static String declare(Channel channel) throws IOException {
         return channel.queueDeclare("", false, false, true, null).getQueue();
     }
@@ -82,7 +89,7 @@ class TemporaryQueuesIT {
     @Order(1)
     void shouldPassMessagesInOrderFromOneNodeThroughAnotherToAThird() throws Exception {
         String queue = declare(channel(1));
-        Channel publisher = channel(2);
+        Channel publisher = publisher(2, queue);
         Channel consumer = channel(3);
         consumer.basicQos(50);
         BlockingQueue<Delivery> deliveries = consume(consumer, queue, false);
@@ -105,7 +112,7 @@ class TemporaryQueuesIT {
     @Order(2)
     void shouldRefuseMessagesBeyondTheMemoryOfAQueue() throws Exception {
         String queue = declare(channel(1));
-        Channel publisher = channel(2);
+        Channel publisher = publisher(2, queue);
 
         for (int i = 0; i < 10; i++) {
             publisher.basicPublish("", queue, null, new byte[512 << 10]);
@@ -122,7 +129,7 @@ class TemporaryQueuesIT {
     @Tag("slow")
     void shouldSlowAPublisherDownToItsConsumerInsteadOfRefusingMessages() throws Exception {
         String queue = declare(channel(1));
-        Channel publisher = channel(2);
+        Channel publisher = publisher(2, queue);
         Channel consumer = channel(3);
         consumer.basicQos(1);
         consumer.basicConsume(

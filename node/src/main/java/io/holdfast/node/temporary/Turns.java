@@ -97,7 +97,9 @@ final class Turns<C> {
         if (withRoom.isEmpty()) {
             return null;
         }
-        C next = active != null ? active : withRoom.firstEntry().getValue().iterator().next();
+        C next = active != null
+                ? active
+                : withRoom.firstEntry().getValue().iterator().next();
         if (!withRoom.getOrDefault(priorities.get(next), Set.of()).contains(next)) {
             return null;
         }
