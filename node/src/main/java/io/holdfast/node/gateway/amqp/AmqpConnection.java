@@ -224,6 +224,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
 
     private void run(BrokerSession broker, String namespace) {
         state = State.RUNNING;
+        parser.allowMessages();
         Peer peer = new Peer(connection, outbox, client, namespace, memory, shared.metrics(), this::fail);
         session = new AmqpSession(peer, broker, channelsMax);
         outbox.send(Outbox.method(0, AmqpMethod.CONNECTION_OPEN_OK).shortText(""));

@@ -25,6 +25,7 @@ final class AmqpParser {
     private final ContentMemory.Share memory;
     private final IntObjectMap<Arriving> arriving = new IntObjectHashMap<>();
     private int frameBytesMax = FIRST_FRAME_BYTES_MAX;
+    private boolean takesMessages;
 
     /** A publish whose message is not complete. */
     private static final class Arriving {
@@ -54,6 +55,11 @@ final class AmqpParser {
 
     void limitFrames(int bytes) {
         frameBytesMax = bytes;
+    }
+
+    /** Until then a publish is an error, so that a client without a login holds no memory. */
+    void allowMessages() {
+        takesMessages = true;
     }
 
     /**
@@ -105,7 +111,6 @@ final class AmqpParser {
         if (arriving.containsKey(channel)) {
             throw unexpected(channel, "method");
         }
-        int bytes = payload.remaining();
         int classId = payload.uint16();
         int methodId = payload.uint16();
         AmqpMethod method = AmqpMethod.of(classId, methodId);
@@ -119,8 +124,8 @@ final class AmqpParser {
             throw e.in(method);
         }
         if (!(fields instanceof Fields.Address address)) {
-            commands.accept(new Command(channel, method, fields, bytes));
-        } else if (channel == 0 || arriving.size() == Frames.CHANNELS_MAX) {
+            commands.accept(new Command(channel, method, fields, payload.memoryBytes()));
+        } else if (!takesMessages || channel == 0 || arriving.size() == Frames.CHANNELS_MAX) {
             throw new AmqpError(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'").in(method);
         } else {
             arriving.put(channel, new Arriving(address));
@@ -132,8 +137,8 @@ final class AmqpParser {
         if (message == null || message.header != null) {
             throw unexpected(channel, "content header");
         }
-        message.headerBytes = payload.remaining();
         ContentHeader header = ContentHeader.read(payload);
+        message.headerBytes = payload.memoryBytes();
         message.missingBytes = header.bodyBytes();
         if (message.headerBytes > FREE_HEADER_BYTES) {
             take(message, message.headerBytes);

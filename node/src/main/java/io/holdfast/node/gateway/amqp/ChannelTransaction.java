@@ -35,11 +35,12 @@ final class ChannelTransaction {
         this.publishes = publishes;
     }
 
-    void publish(Fields.Publish publish, int wireBytes) {
-        int size = wireBytes + MESSAGE_BYTES;
+    void publish(Fields.Publish publish, int fieldBytes) {
+        int size = fieldBytes + MESSAGE_BYTES;
         if (bytes + size > BYTES_MAX) {
             throw AmqpError.precondition("commit sooner: a transaction has at most " + (BYTES_MAX >> 20)
-                    + " MiB, of which each message takes " + MESSAGE_BYTES + " bytes more than its size");
+                    + " MiB, of which each message takes " + MESSAGE_BYTES
+                    + " bytes more than its size, and each value in its headers " + WireReader.VALUE_BYTES);
         }
         peer.memory().take(size);
         bytes += size;

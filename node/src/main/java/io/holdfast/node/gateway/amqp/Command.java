@@ -3,7 +3,7 @@ package io.holdfast.node.gateway.amqp;
 /**
  * A method that a client has sent, with its message if it has one.
  *
- * @param bytes about what it has taken on the wire
+ * @param bytes about the memory that its fields take
  */
 record Command(int channel, AmqpMethod method, Fields fields, int bytes) {
     <T extends Fields> T as(Class<T> type) {

@@ -25,12 +25,19 @@ final class FieldTables {
     private FieldTables() {}
 
     static Map<String, TypedValue> read(WireReader in) {
-        return readFields(in.nested());
+        FieldTables table = new FieldTables();
+        Map<String, TypedValue> fields = table.outermost(in.nested());
+        in.countValues(table.values);
+        return fields;
     }
 
     /** Reads a table without its size, to the end of the reader. */
     static Map<String, TypedValue> readFields(WireReader in) {
-        return in.remaining() == 0 ? Map.of() : new FieldTables().fields(in, 1);
+        return new FieldTables().outermost(in);
+    }
+
+    private Map<String, TypedValue> outermost(WireReader in) {
+        return in.remaining() == 0 ? Map.of() : fields(in, 1);
     }
 
     /** Of two fields with the same name the first counts, as in RabbitMQ. */

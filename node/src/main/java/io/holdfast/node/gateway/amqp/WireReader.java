@@ -9,14 +9,19 @@ import io.netty.buffer.ByteBuf;
 
 /** Reads the fields of one frame, and never beyond its end. What it returns does not refer to the buffer. */
 final class WireReader {
+    /** The memory of a value in a table, which can have a single byte on the wire. */
+    static final int VALUE_BYTES = 64;
+
     private final ByteBuf buffer;
     private final int end;
     private int position;
+    private int memoryBytes;
 
     WireReader(ByteBuf buffer, int position, int length) {
         this.buffer = buffer;
         this.position = position;
         this.end = position + length;
+        this.memoryBytes = length;
     }
 
     static AmqpError malformed(String why) {
@@ -25,6 +30,15 @@ final class WireReader {
 
     int remaining() {
         return end - position;
+    }
+
+    /** About what the fields take, once all are read. */
+    int memoryBytes() {
+        return memoryBytes;
+    }
+
+    void countValues(int values) {
+        memoryBytes += values * VALUE_BYTES;
     }
 
     void checkEnd() {

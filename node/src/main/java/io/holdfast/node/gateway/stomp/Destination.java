@@ -15,6 +15,9 @@ record Destination(Kind kind, String text, String exchange, String key) {
     private static final String TOPICS = "amq.topic";
     private static final String INVALID = "Invalid destination";
 
+    /** The broker limits the other names, but never sees this one. */
+    private static final int TEMP_NAME_CHARACTERS_MAX = 255;
+
     enum Kind {
         EXCHANGE("/exchange/"),
         TOPIC("/topic/"),
@@ -64,6 +67,10 @@ record Destination(Kind kind, String text, String exchange, String key) {
         if (name.isEmpty()) {
             throw StompError.of(
                     INVALID, "'" + text + "' is not a valid destination: write a name after " + kind.prefix);
+        }
+        if (kind == Kind.TEMP_QUEUE && name.length() > TEMP_NAME_CHARACTERS_MAX) {
+            throw StompError.of(
+                    INVALID, "The name after " + kind.prefix + " may have " + TEMP_NAME_CHARACTERS_MAX + " characters");
         }
         return switch (kind) {
             case EXCHANGE -> new Destination(kind, text, name, slash < 0 ? "" : unescaped(rest.substring(slash + 1)));

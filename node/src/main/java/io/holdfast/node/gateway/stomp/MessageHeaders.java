@@ -28,7 +28,7 @@ final class MessageHeaders {
     private static final Map<String, MessageProperty> BY_HEADER = byHeader();
     /** They speak of a frame, not of its message. */
     private static final Set<String> OF_SEND = Set.of("destination", "content-length", "receipt", "transaction");
-    /** The node writes them, and no header of a message can replace them. */
+    /** The node writes them, and no header of a message can replace them, not even for a client that trims names. */
     private static final Set<String> OF_MESSAGE =
             Set.of("destination", "content-length", "subscription", "message-id", "ack", "redelivered", "");
 
@@ -126,7 +126,7 @@ final class MessageHeaders {
         });
         message.headers().forEach((name, value) -> {
             MessageProperty property = BY_HEADER.get(name);
-            if (OF_MESSAGE.contains(name) || (property != null && properties.bytes(property) != null)) {
+            if (OF_MESSAGE.contains(name.strip()) || (property != null && properties.bytes(property) != null)) {
                 return;
             }
             if (value.hasText()) {

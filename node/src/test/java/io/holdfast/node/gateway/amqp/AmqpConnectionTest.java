@@ -28,6 +28,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 class AmqpConnectionTest {
     private static final byte[] HEADER = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
     private static final Method CLOSE = new AMQImpl.Channel.Close(200, "", 0, 0);
+    private static final AMQP.Basic.Publish PUBLISH = new AMQImpl.Basic.Publish(0, "x", "m", false, false);
     private static final QueueConsumer CONSUMER = () -> CompletableFuture.completedFuture(null);
 
     private final ScriptedBroker broker = new ScriptedBroker();
@@ -202,6 +204,39 @@ class AmqpConnectionTest {
         assertThat(logIn("AMQPLAIN", "\5LOGINS\0\0\0\1a\10PASSWORDS\0\0\0\1b")).containsExactly("0 connection.tune");
         assertThat(after(AmqpConnection.HANDSHAKE_TIMEOUT))
                 .containsExactly("0 connection.close 320 CONNECTION_FORCED - handshake_timeout");
+    }
+
+    @Test
+    void shouldKeepNoPartOfAMessageBeforeTheLogin() {
+        connect(true);
+        say(HEADER);
+
+        List<byte[]> frames = ClientFrames.publish(1, PUBLISH, new AMQP.BasicProperties(), new byte[2_000], 1_000);
+
+        assertThat(say(ClientFrames.join(frames.subList(0, 3))))
+                .containsExactly("0 connection.close 504 CHANNEL_ERROR - expected 'channel.open'");
+        assertThat(memory.used()).isZero();
+    }
+
+    @Test
+    void shouldCountTheMemoryOfValuesThatAreSmallOnTheWire() {
+        int values = 900;
+        int valueBytesMin = 32;
+        Map<String, Object> table = Map.of("a", Collections.nCopies(values, null));
+        open();
+        say(1, new AMQImpl.Tx.Select(), PUBLISH);
+
+        say(ClientFrames.header(
+                1, new AMQP.BasicProperties.Builder().headers(table).build(), 1));
+        assertThat(memory.used()).as("incomplete").isGreaterThan(values * valueBytesMin);
+
+        say(ClientFrames.frame(Frames.BODY, 1, new byte[1]));
+        assertThat(memory.used()).as("not committed").isGreaterThan(values * valueBytesMin);
+
+        for (int i = 0; i <= WaitingCommands.BYTES_MAX / (values * valueBytesMin); i++) {
+            say(2, new AMQImpl.Queue.Bind(0, "q", "x", "", true, table));
+        }
+        assertThat(socket.config().isAutoRead()).isFalse();
     }
 
     @Test

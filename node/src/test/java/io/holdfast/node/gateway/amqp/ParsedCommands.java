@@ -27,6 +27,7 @@ record ParsedCommands(List<Command> commands, String error) {
     static ParsedCommands of(byte[] input, IntSupplier pieces) {
         List<Command> commands = new ArrayList<>();
         AmqpParser parser = new AmqpParser(commands::add, BODY_BYTES_MAX, new ContentMemory(MEMORY_BYTES).newShare());
+        parser.allowMessages();
         ByteBuf arrived = Unpooled.wrappedBuffer(input).writerIndex(0);
         String error = "";
         try {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.broker.BrokerSession.Published;
 import io.holdfast.node.broker.Declarations.Declared;
@@ -11,15 +12,20 @@ import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.ScriptedBroker;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.TypedValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -348,6 +354,26 @@ class StompConnectionTest {
         assertThat(say("SUBSCRIBE|id:s|destination:/topic/a|" + header + "||^"))
                 .startsWith("ERROR|message:Invalid header|");
         assertThat(broker.calls).isEmpty();
+    }
+
+    @Test
+    void shouldLimitTheNameOfATemporaryQueue() {
+        connect();
+
+        assertThat(say("SUBSCRIBE|id:s|destination:/temp-queue/" + "q".repeat(256) + "||^"))
+                .startsWith("ERROR|message:Invalid destination|");
+        assertThat(broker.calls).isEmpty();
+    }
+
+    @Test
+    void shouldSendNoHeaderThatAClientWhichTrimsNamesTakesForOneOfTheFrame() {
+        TypedValue zero = TypedValues.of("0");
+        Map<String, TypedValue> headers = Map.of(" content-length", zero, "ack\t", zero, " own", zero);
+        FrameWriter frame = new FrameWriter("MESSAGE", StompVersion.V1_2);
+
+        MessageHeaders.write(new Message("", "q", MessageProperties.NONE, headers, ByteString.EMPTY), frame);
+
+        assertThat(new String(frame.end(), ISO_8859_1)).isEqualTo("MESSAGE\n own:0\n\n\0\n");
     }
 
     @Test
