@@ -8,6 +8,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
 import io.holdfast.internal.v1.CountQueueRequest;
+import io.holdfast.internal.v1.CountQueueResponse;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueFeedServiceGrpc;
 import io.holdfast.internal.v1.RollCallRequest;
@@ -70,7 +71,7 @@ final class Desks {
         return ApiService.of(QueueFeedServiceGrpc.getServiceDescriptor())
                 .unary(QueueFeedServiceGrpc.getAttendMethod(), (context, request) -> attend(request))
                 .unary(QueueFeedServiceGrpc.getTakeMethod(), (context, request) -> take(request))
-                .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request))
+                .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request).thenApply(counts -> CountQueueResponse.newBuilder().setCounts(counts).build()))
                 .unary(
                         QueueFeedServiceGrpc.getRollCallMethod(),
                         (context, request) -> CompletableFuture.completedFuture(ownFeeds.apply(request)))

@@ -7,6 +7,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
 import io.holdfast.internal.v1.CountQueueRequest;
+import io.holdfast.internal.v1.CountQueueResponse;
 import io.holdfast.internal.v1.PurgePartitionRequest;
 import io.holdfast.internal.v1.PurgePartitionResponse;
 import io.holdfast.internal.v1.QueueFeedServiceGrpc;
@@ -86,7 +87,7 @@ final class LeaderCalls implements Leaders {
                 request.getGroupId(),
                 request.getPartition(),
                 context -> desks.count(request),
-                channel -> QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request)));
+                channel -> GrpcFutures.map(QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request), CountQueueResponse::getCounts)));
     }
 
     /** A purge that is repeated with the same id has no further effect. */
