@@ -30,14 +30,18 @@ fetch_perf_test() {
   mv "$tool/lib.new" "$tool/lib"
 }
 
-# perf_test QUEUES SECONDS OPTION...: leaves a line for each second in $tool/seconds.csv. Loads with fewer queues use the first ones.
+# perf_test QUEUES SECONDS OPTION...: leaves a line for each second in $tool/seconds.csv.
+# Each load has new queues, which expire before the next one, so that it finds no backlog.
 perf_test() {
   queues=$1 length=$2
   shift 2
   say "$system, $queues queues $*"
   rm -f "$tool/seconds.csv"
+  sleep "$rest"
+  rest=$((5 + queues / 10))
   timeout $((length + 240)) "$java" -Xmx1g -cp "$tool/lib/*" com.rabbitmq.perf.PerfTest --uris "$uris" --quorum-queue \
-    --queue-pattern 'bench-%d' --queue-pattern-from 1 --queue-pattern-to "$queues" --producers "$queues" --consumers "$queues" \
+    --queue-args x-expires=$((4000 + 100 * queues)) --queue-pattern "bench-$(date +%s)-%d" \
+    --queue-pattern-from 1 --queue-pattern-to "$queues" --producers "$queues" --consumers "$queues" \
     --size 1000 --confirm $((4000 / queues)) --qos $((4000 / queues)) --time "$length" --output-file "$tool/seconds.csv" \
     --disable-connection-recovery "$@" > "$work/perf-test-$system-$queues.log" 2>&1
 }
@@ -69,6 +73,7 @@ trap 'exit 1' INT TERM
 : > "$tool/rows"
 for system in $systems; do
   "up_$system"
+  rest=0
   [ "$system" = rabbitmq ] || servers=$amqp_ports
   uris=$(echo "$servers" | sed 's#127#amqp://127#g')
   perf_test 16 "$warm"

@@ -71,7 +71,12 @@ final class Desks {
         return ApiService.of(QueueFeedServiceGrpc.getServiceDescriptor())
                 .unary(QueueFeedServiceGrpc.getAttendMethod(), (context, request) -> attend(request))
                 .unary(QueueFeedServiceGrpc.getTakeMethod(), (context, request) -> take(request))
-                .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request).thenApply(counts -> CountQueueResponse.newBuilder().setCounts(counts).build()))
+                .unary(
+                        QueueFeedServiceGrpc.getCountQueueMethod(),
+                        (context, request) -> count(request)
+                                .thenApply(counts -> CountQueueResponse.newBuilder()
+                                        .setCounts(counts)
+                                        .build()))
                 .unary(
                         QueueFeedServiceGrpc.getRollCallMethod(),
                         (context, request) -> CompletableFuture.completedFuture(ownFeeds.apply(request)))

@@ -87,7 +87,9 @@ final class LeaderCalls implements Leaders {
                 request.getGroupId(),
                 request.getPartition(),
                 context -> desks.count(request),
-                channel -> GrpcFutures.map(QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request), CountQueueResponse::getCounts)));
+                channel -> GrpcFutures.map(
+                        QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request),
+                        CountQueueResponse::getCounts)));
     }
 
     /** A purge that is repeated with the same id has no further effect. */
