@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The consumers of one channel, and their prefetch. On the event loop. */
 final class Consumers {
+    /** In all channels of a connection. */
     static final int COUNT_MAX = 10_000;
 
     private final int number;
@@ -57,8 +58,8 @@ final class Consumers {
         if (byTag.containsKey(tag)) {
             throw new AmqpError(ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
         }
-        if (byTag.size() == COUNT_MAX) {
-            throw new AmqpError(ReplyCode.NOT_ALLOWED, "reached maximum (" + COUNT_MAX + ") of consumers per channel");
+        if (peer.consumers().get() == COUNT_MAX) {
+            throw new AmqpError(ReplyCode.NOT_ALLOWED, "reached maximum (" + COUNT_MAX + ") of consumers per connection");
         }
         if (queue.equals(BrokerChannel.DIRECT_REPLY) && !consume.noAck()) {
             throw AmqpError.precondition("reply consumer cannot acknowledge");
@@ -67,6 +68,7 @@ final class Consumers {
         List<Credit> credits = consume.noAck() ? List.of() : List.of(new Credit(prefetch), ofChannel);
         ConsumerTerms terms = new ConsumerTerms(tag, consume.isExclusive(), priority(queue, consume), credits);
         byTag.put(tag, subscription);
+        peer.consumers().incrementAndGet();
         peer.metrics().consumers().inc();
         return AmqpErrors.about(Named.queue(peer, queue), broker.consume(queue, terms, subscription))
                 .thenAcceptAsync(subscription::started, peer);
@@ -192,6 +194,7 @@ final class Consumers {
             if (!hasEnded) {
                 hasEnded = true;
                 byTag.remove(tag);
+                peer.consumers().decrementAndGet();
                 peer.metrics().consumers().dec();
             }
         }

@@ -279,6 +279,18 @@ class AmqpConnectionTest {
     }
 
     @Test
+    void shouldLimitTheConsumersOfAllChannelsTogether() {
+        open();
+        AMQImpl.Basic.Consume consume = new AMQImpl.Basic.Consume(0, "q", "", false, false, false, false, Map.of());
+        for (int i = 0; i < Consumers.COUNT_MAX; i++) {
+            assertThat(say(1 + i % 2, consume)).singleElement().asString().contains("consume-ok");
+        }
+
+        assertThat(say(1, consume))
+                .containsExactly("0 connection.close 530 NOT_ALLOWED - reached maximum (10000) of consumers per connection");
+    }
+
+    @Test
     void shouldLimitTheChannelsThatAreOpenAtOnce() {
         open();
 
