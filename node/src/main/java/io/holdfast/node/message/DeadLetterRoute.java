@@ -13,12 +13,7 @@ public interface DeadLetterRoute {
      * @return completes when all queues have stored it: false if there were none. After a failure, the caller tries again
      */
     CompletableFuture<Boolean> send(
-            String namespace,
-            String queue,
-            String exchange,
-            @Nullable String routingKey,
-            Message message,
-            Cause cause);
+            String namespace, String queue, String exchange, @Nullable String routingKey, Message message, Cause cause);
 
     /** Why a message has left its queue unprocessed. */
     enum Cause {

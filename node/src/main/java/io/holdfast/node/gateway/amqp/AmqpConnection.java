@@ -9,10 +9,10 @@ import io.holdfast.node.gateway.amqp.Handshake.Credentials;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.DeclaredNames;
 import io.netty.buffer.ByteBuf;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -226,7 +226,8 @@ final class AmqpConnection implements CommandConnection.Protocol {
     private void run(BrokerSession broker, String namespace) {
         state = State.RUNNING;
         parser.allowMessages();
-        Peer peer = new Peer(connection, outbox, client, namespace, memory, shared.metrics(), new AtomicInteger(), this::fail);
+        Peer peer = new Peer(
+                connection, outbox, client, namespace, memory, shared.metrics(), new AtomicInteger(), this::fail);
         session = new AmqpSession(peer, broker, channelsMax);
         outbox.send(Outbox.method(0, AmqpMethod.CONNECTION_OPEN_OK).shortText(""));
     }

@@ -59,7 +59,8 @@ final class Consumers {
             throw new AmqpError(ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
         }
         if (peer.consumers().get() == COUNT_MAX) {
-            throw new AmqpError(ReplyCode.NOT_ALLOWED, "reached maximum (" + COUNT_MAX + ") of consumers per connection");
+            throw new AmqpError(
+                    ReplyCode.NOT_ALLOWED, "reached maximum (" + COUNT_MAX + ") of consumers per connection");
         }
         if (queue.equals(BrokerChannel.DIRECT_REPLY) && !consume.noAck()) {
             throw AmqpError.precondition("reply consumer cannot acknowledge");

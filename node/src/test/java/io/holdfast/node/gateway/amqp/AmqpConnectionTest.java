@@ -287,7 +287,8 @@ class AmqpConnectionTest {
         }
 
         assertThat(say(1, consume))
-                .containsExactly("0 connection.close 530 NOT_ALLOWED - reached maximum (10000) of consumers per connection");
+                .containsExactly(
+                        "0 connection.close 530 NOT_ALLOWED - reached maximum (10000) of consumers per connection");
     }
 
     @Test
