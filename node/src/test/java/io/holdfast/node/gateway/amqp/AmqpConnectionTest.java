@@ -283,7 +283,9 @@ class AmqpConnectionTest {
         open();
         AMQImpl.Basic.Consume consume = new AMQImpl.Basic.Consume(0, "q", "", false, false, false, false, Map.of());
         for (int i = 0; i < Consumers.COUNT_MAX; i++) {
-            assertThat(say(1 + i % 2, consume)).singleElement().asString().contains("consume-ok");
+            say(1 + i % 2, consume);
+            broker.lastRequest().complete(CONSUMER);
+            assertThat(read()).singleElement().asString().contains("consume-ok");
         }
 
         assertThat(say(1, consume))
