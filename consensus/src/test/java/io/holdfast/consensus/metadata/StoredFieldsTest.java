@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,7 @@ class StoredFieldsTest {
         }
         Set<Descriptor> outermost = new HashSet<>(all);
         all.stream()
+                .flatMap(type -> Stream.concat(Stream.of(type), type.getNestedTypes().stream()))
                 .flatMap(type -> type.getFields().stream())
                 .filter(field -> field.getType() == FieldDescriptor.Type.MESSAGE)
                 .forEach(field -> outermost.remove(field.getMessageType()));
