@@ -26,7 +26,12 @@ final class Operations {
     /** A permission for the resources of a {@link Scene}. */
     record Need(Action action, ResourceType type) {
         Permission of(String user, String name) {
-            return new Permission(user, action, type, type == ResourceType.CLUSTER ? "" : name);
+            String resource = switch (type) {
+                case CLUSTER -> "";
+                case EXCHANGE -> "/" + name;
+                default -> name;
+            };
+            return new Permission(user, action, type, resource);
         }
 
         /** As the audit log has it. */
