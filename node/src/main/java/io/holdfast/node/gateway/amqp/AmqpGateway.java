@@ -7,14 +7,12 @@ import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import io.holdfast.node.gateway.OpenConnections;
 
 /** Serves clients that speak AMQP 0-9-1. */
 public final class AmqpGateway implements CommandGateway {
     private final Shared shared;
-    private final Set<AmqpConnection> connections = ConcurrentHashMap.newKeySet();
-    private volatile boolean isDraining;
+    private final OpenConnections<AmqpConnection> connections;
 
     /**
      * What all connections share.
@@ -39,23 +37,16 @@ public final class AmqpGateway implements CommandGateway {
 
     AmqpGateway(Shared shared) {
         this.shared = shared;
+        this.connections = new OpenConnections<>(shared.metrics().connections());
     }
 
     @Override
     public CommandConnection.Protocol connected(CommandConnection connection) {
-        AmqpConnection client = new AmqpConnection(connection, shared, () -> isDraining);
-        connections.add(client);
-        shared.metrics().connections().inc();
-        connection.socket().closed().thenRun(() -> {
-            connections.remove(client);
-            shared.metrics().connections().dec();
-        });
-        return client;
+        return connections.add(connection, new AmqpConnection(connection, shared, connections::isDraining));
     }
 
     @Override
     public void drain() {
-        isDraining = true;
-        connections.forEach(AmqpConnection::drain);
+        connections.drain(AmqpConnection::drain);
     }
 }

@@ -6,11 +6,10 @@ import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.request.RepeatedTask;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -20,7 +19,7 @@ public final class NatsGateway implements CommandGateway {
     private static final long REFRESH_MS = 1_000;
 
     private final GatewayContext gateway;
-    private final Set<NatsConnection> connections = ConcurrentHashMap.newKeySet();
+    private final OpenConnections<NatsConnection> connections = new OpenConnections<>();
     private final AtomicLong clientIds = new AtomicLong();
     private final RepeatedTask refresh;
     private volatile ServerInfo info;
@@ -35,11 +34,9 @@ public final class NatsGateway implements CommandGateway {
     @Override
     public CommandConnection.Protocol connected(CommandConnection connection) {
         update(false);
-        NatsConnection client =
-                new NatsConnection(connection, gateway.subjects(), () -> info, clientIds.incrementAndGet());
-        connections.add(client);
-        connection.socket().closed().thenRun(() -> connections.remove(client));
-        return client;
+        return connections.add(
+                connection,
+                new NatsConnection(connection, gateway.subjects(), () -> info, clientIds.incrementAndGet()));
     }
 
     private synchronized void update(boolean beginsToDrain) {

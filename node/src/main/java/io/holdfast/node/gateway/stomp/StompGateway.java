@@ -7,10 +7,9 @@ import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
+import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.gateway.WebSocketUse;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Serves clients that speak STOMP, on its own port and over WebSocket. */
 public final class StompGateway implements CommandGateway {
@@ -18,8 +17,7 @@ public final class StompGateway implements CommandGateway {
             new WebSocketUse(List.of("v12.stomp", "v11.stomp", "v10.stomp", "stomp"), true);
 
     private final Shared shared;
-    private final Set<StompConnection> connections = ConcurrentHashMap.newKeySet();
-    private volatile boolean isDraining;
+    private final OpenConnections<StompConnection> connections;
 
     /**
      * What all connections share.
@@ -38,18 +36,12 @@ public final class StompGateway implements CommandGateway {
 
     StompGateway(Shared shared) {
         this.shared = shared;
+        this.connections = new OpenConnections<>(shared.metrics().connections());
     }
 
     @Override
     public CommandConnection.Protocol connected(CommandConnection connection) {
-        StompConnection client = new StompConnection(connection, shared, () -> isDraining);
-        connections.add(client);
-        shared.metrics().connections().inc();
-        connection.socket().closed().thenRun(() -> {
-            connections.remove(client);
-            shared.metrics().connections().dec();
-        });
-        return client;
+        return connections.add(connection, new StompConnection(connection, shared, connections::isDraining));
     }
 
     @Override
@@ -59,7 +51,6 @@ public final class StompGateway implements CommandGateway {
 
     @Override
     public void drain() {
-        isDraining = true;
-        connections.forEach(StompConnection::drain);
+        connections.drain(StompConnection::drain);
     }
 }
