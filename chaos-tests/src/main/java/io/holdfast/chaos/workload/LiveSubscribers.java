@@ -3,6 +3,7 @@ package io.holdfast.chaos.workload;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.History;
 import io.holdfast.v1.SubjectMessage;
@@ -69,9 +70,13 @@ final class LiveSubscribers {
     void probeFromAllNodes() {
         History history = workload.history();
         long deadline = System.nanoTime() + PROBE_PATIENCE.toNanos();
+        // A scenario may have removed nodes. The run reports a node that has stopped by itself.
+        Environment environment = workload.environment();
+        List<Integer> running =
+                environment.nodes().stream().filter(environment::isRunning).toList();
         int judged = 0;
         for (Subscriber subscriber : subscribers) {
-            for (int node : workload.environment().nodes()) {
+            for (int node : running) {
                 long process = history.newProcess();
                 List<Object> value = List.of(node, subscriber.prefix);
                 history.invoke(process, "subject-probe", value);
