@@ -168,11 +168,12 @@ final class RecordPublisher {
                         .setPartition(partition)
                         .build());
         return node.forwarder()
-                .run(
+                .runBundled(
                         context,
                         group,
                         () -> publishHere(context, group, request),
-                        leader -> LogServiceGrpc.newFutureStub(leader).publish(forLeader(request)));
+                        LogServiceGrpc.getPublishMethod(),
+                        () -> forLeader(request));
     }
 
     /** A leader of an older version would ignore the fields of subjects, but stores their headers. */

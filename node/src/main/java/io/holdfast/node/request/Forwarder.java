@@ -3,6 +3,7 @@ package io.holdfast.node.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.protobuf.MessageLite;
 import com.google.rpc.ErrorInfo;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -13,13 +14,16 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.BundledCalls;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.v1.ErrorReason;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -51,6 +56,7 @@ public final class Forwarder {
     private final NodeChannels channels;
     private final Timer timer;
     private final NodeMetrics metrics;
+    private final Map<Channel, BundledCalls> bundles = new ConcurrentHashMap<>();
 
     /** @param timer runs the retries, which are whole requests */
     public Forwarder(ClusterState state, NodeChannels channels, Timer timer, NodeMetrics metrics) {
@@ -75,7 +81,39 @@ public final class Forwarder {
             GroupId group,
             Supplier<CompletableFuture<T>> local,
             Function<Channel, ListenableFuture<T>> remote) {
-        return new Attempt<>(context, group, local, remote).start();
+        return new Attempt<>(context, group, local, address -> GrpcFutures.future(remote.apply(to(context, address))))
+                .start();
+    }
+
+    /**
+     * The same for frequent requests, which share one stream to each node. The answer can arrive on an event loop, so what follows it must
+     * not block.
+     *
+     * @param request called only if another node leads
+     */
+    public <Q extends MessageLite, R> CompletableFuture<R> runBundled(
+            RequestContext context,
+            GroupId group,
+            Supplier<CompletableFuture<R>> local,
+            MethodDescriptor<Q, R> method,
+            Supplier<Q> request) {
+        return new Attempt<>(context, group, local, address -> send(context, address, method, request.get())).start();
+    }
+
+    private <Q extends MessageLite, R> CompletableFuture<R> send(
+            RequestContext context, String address, MethodDescriptor<Q, R> method, Q request) {
+        if (!state.image().supports(FeatureLevel.SECOND) || !BundledCalls.takes(request)) {
+            return GrpcFutures.future(
+                    ClientCalls.futureUnaryCall(to(context, address).newCall(method, CallOptions.DEFAULT), request));
+        }
+        return bundles.computeIfAbsent(channels.to(address), channel -> new BundledCalls(channel, timer))
+                .call(method, request, context.principal().toString(), leftNanos(context));
+    }
+
+    private static long leftNanos(RequestContext context) {
+        return Math.min(
+                Math.max(0, context.callerDeadlineNanos() - System.nanoTime()),
+                RequestContext.DEADLINE_DEFAULT.toNanos());
     }
 
     /**
@@ -139,7 +177,7 @@ public final class Forwarder {
 
     /** Runs here, and retries while the failure is temporary. */
     public <T> CompletableFuture<T> retry(RequestContext context, Supplier<CompletableFuture<T>> local) {
-        Function<Channel, ListenableFuture<T>> nowhere = node -> {
+        Function<String, CompletableFuture<T>> nowhere = address -> {
             throw new IllegalStateException("not to be forwarded");
         };
         return new Attempt<>(context, null, local, nowhere).start();
@@ -169,13 +207,10 @@ public final class Forwarder {
                     @Override
                     public <Q, R> ClientCall<Q, R> interceptCall(
                             MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-                        long left = Math.min(
-                                Math.max(0, context.callerDeadlineNanos() - System.nanoTime()),
-                                RequestContext.DEADLINE_DEFAULT.toNanos());
                         return next.newCall(
                                 method,
                                 options.getDeadline() == null
-                                        ? options.withDeadlineAfter(left, TimeUnit.NANOSECONDS)
+                                        ? options.withDeadlineAfter(leftNanos(context), TimeUnit.NANOSECONDS)
                                         : options);
                     }
                 });
@@ -187,7 +222,9 @@ public final class Forwarder {
         private final @Nullable GroupId group;
 
         private final Supplier<CompletableFuture<T>> local;
-        private final Function<Channel, ListenableFuture<T>> remote;
+        /** Sends the request to an address. */
+        private final Function<String, CompletableFuture<T>> remote;
+
         private final long deadlineNanos;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private int tries;
@@ -196,7 +233,7 @@ public final class Forwarder {
                 RequestContext context,
                 @Nullable GroupId group,
                 Supplier<CompletableFuture<T>> local,
-                Function<Channel, ListenableFuture<T>> remote) {
+                Function<String, CompletableFuture<T>> remote) {
             this.context = context;
             this.group = group;
             this.local = local;
@@ -243,7 +280,7 @@ public final class Forwarder {
                 return local.get();
             }
             metrics.forwarded.inc();
-            return GrpcFutures.future(remote.apply(to(context, address)))
+            return remote.apply(address)
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withDetails(failure)));
         }
 

@@ -30,7 +30,7 @@ public record Principal(Kind kind, String name) {
      *
      * @throws IllegalArgumentException if the text is invalid
      */
-    static Principal parse(String text) {
+    public static Principal parse(String text) {
         int colon = text.indexOf(':');
         return new Principal(Kind.valueOf(text.substring(0, Math.max(0, colon))), text.substring(colon + 1));
     }

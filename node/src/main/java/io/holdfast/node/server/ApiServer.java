@@ -42,6 +42,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     private final UserConnections connections = new UserConnections();
     private final GrpcCalls clientCalls;
     private final GrpcCalls nodeCalls;
+    private final BundleService bundles;
     private final GrpcPort clients;
     private final GrpcPort nodes;
 
@@ -55,6 +56,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
             throws IOException {
         clientCalls = new GrpcCalls(false, executor);
         nodeCalls = new GrpcCalls(true, executor);
+        bundles = new BundleService(executor);
         setServing(false);
         GrpcPort opened = null;
         try {
@@ -92,6 +94,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
             throw e;
         }
         clients = opened;
+        addOnEventLoops(bundles);
     }
 
     /** Refuses nodes of other clusters from now on. */
@@ -114,6 +117,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
         clients.add(ElementCheck.on(ServerInterceptors.intercept(clientCalls.bind(service), fields)));
         // A forwarded request may come from a newer version.
         nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), fields, cluster));
+        bundles.add(service, fields::wrong);
         String name = service.descriptor().getName();
         names.add(name);
         health.setStatus(name, ServingStatus.SERVING);
@@ -122,6 +126,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     @Override
     public void addInternal(ApiService service) {
         nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), cluster));
+        bundles.add(service, request -> null);
     }
 
     /** Adds a service for other nodes whose methods run on the threads of their connections. They must not block. */
@@ -149,6 +154,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     public void close() {
         health.enterTerminalState();
         clients.close();
+        bundles.drain();
         nodes.close();
         stopLoops();
     }

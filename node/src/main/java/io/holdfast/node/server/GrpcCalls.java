@@ -122,9 +122,7 @@ final class GrpcCalls {
         Deadline deadline = Context.current().getDeadline();
         long leftNanos = deadline == null ? leftNanosDefault : deadline.timeRemaining(TimeUnit.NANOSECONDS);
         Principal forwardedFor = areForwarded ? Forwarder.forwardedFor(headers) : null;
-        SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        String from =
-                remote instanceof InetSocketAddress address ? InetAddresses.toUriString(address.getAddress()) : "";
+        String from = addressOf(call);
         Caller caller;
         try {
             caller = forwardedFor != null
@@ -144,6 +142,12 @@ final class GrpcCalls {
         }
         return new RequestContext(
                 caller, from, System.nanoTime() + leftNanos, forwardedFor != null, false, new CompletableFuture<>());
+    }
+
+    /** Of the caller; empty if it is not known. */
+    static String addressOf(ServerCall<?, ?> call) {
+        SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return remote instanceof InetSocketAddress address ? InetAddresses.toUriString(address.getAddress()) : "";
     }
 
     /** Closes a call, and tells the client the reason. */

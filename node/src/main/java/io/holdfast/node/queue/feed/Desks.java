@@ -71,12 +71,7 @@ final class Desks {
         return ApiService.of(QueueFeedServiceGrpc.getServiceDescriptor())
                 .unary(QueueFeedServiceGrpc.getAttendMethod(), (context, request) -> attend(request))
                 .unary(QueueFeedServiceGrpc.getTakeMethod(), (context, request) -> take(request))
-                .unary(
-                        QueueFeedServiceGrpc.getCountQueueMethod(),
-                        (context, request) -> count(request)
-                                .thenApply(counts -> CountQueueResponse.newBuilder()
-                                        .setCounts(counts)
-                                        .build()))
+                .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request))
                 .unary(
                         QueueFeedServiceGrpc.getRollCallMethod(),
                         (context, request) -> CompletableFuture.completedFuture(ownFeeds.apply(request)))
@@ -97,8 +92,11 @@ final class Desks {
                 });
     }
 
-    CompletableFuture<QueueCounts> count(CountQueueRequest request) {
-        return desk(request.getGroupId(), request.getPartition()).counts(request.getIsUse());
+    CompletableFuture<CountQueueResponse> count(CountQueueRequest request) {
+        return desk(request.getGroupId(), request.getPartition())
+                .counts(request.getIsUse())
+                .thenApply(counts ->
+                        CountQueueResponse.newBuilder().setCounts(counts).build());
     }
 
     private Desk deskFor(String member, long groupId, int partition) {

@@ -1,7 +1,7 @@
 package io.holdfast.node.queue.feed;
 
-import com.google.common.util.concurrent.ListenableFuture;
-import io.grpc.Channel;
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
@@ -59,7 +59,8 @@ final class LeaderCalls implements Leaders {
                 request.getGroupId(),
                 request.getPartition(),
                 context -> desks.attend(request),
-                channel -> QueueFeedServiceGrpc.newFutureStub(channel).attend(request));
+                QueueFeedServiceGrpc.getAttendMethod(),
+                request);
     }
 
     @Override
@@ -68,39 +69,46 @@ final class LeaderCalls implements Leaders {
                 request.getGroupId(),
                 request.getPartition(),
                 context -> desks.take(request),
-                channel -> QueueFeedServiceGrpc.newFutureStub(channel).take(request));
+                QueueFeedServiceGrpc.getTakeMethod(),
+                request);
     }
 
     @Override
     public CompletableFuture<List<SettleResult>> settle(SettlePartitionRequest request) {
         return at(
-                request.getGroupId(),
-                request.getPartition(),
-                context -> queues.settle(context, request),
-                channel -> GrpcFutures.map(
-                        QueueNodeServiceGrpc.newFutureStub(channel).settlePartition(request),
-                        SettlePartitionResponse::getResultsList));
+                        request.getGroupId(),
+                        request.getPartition(),
+                        context -> queues.settle(context, request)
+                                .thenApply(results -> SettlePartitionResponse.newBuilder()
+                                        .addAllResults(results)
+                                        .build()),
+                        QueueNodeServiceGrpc.getSettlePartitionMethod(),
+                        request)
+                .thenApply(SettlePartitionResponse::getResultsList);
     }
 
     CompletableFuture<QueueCounts> count(CountQueueRequest request) {
         return untilAnswered(() -> at(
-                request.getGroupId(),
-                request.getPartition(),
-                context -> desks.count(request),
-                channel -> GrpcFutures.map(
-                        QueueFeedServiceGrpc.newFutureStub(channel).countQueue(request),
-                        CountQueueResponse::getCounts)));
+                        request.getGroupId(),
+                        request.getPartition(),
+                        context -> desks.count(request),
+                        QueueFeedServiceGrpc.getCountQueueMethod(),
+                        request))
+                .thenApplyAsync(CountQueueResponse::getCounts, node.executor());
     }
 
     /** A purge that is repeated with the same id has no further effect. */
     CompletableFuture<Long> purge(PurgePartitionRequest request) {
         return untilAnswered(() -> at(
-                request.getGroupId(),
-                request.getPartition(),
-                context -> queues.purge(request),
-                channel -> GrpcFutures.map(
-                        QueueNodeServiceGrpc.newFutureStub(channel).purgePartition(request),
-                        PurgePartitionResponse::getRecords)));
+                        request.getGroupId(),
+                        request.getPartition(),
+                        context -> queues.purge(request)
+                                .thenApply(records -> PurgePartitionResponse.newBuilder()
+                                        .setRecords(records)
+                                        .build()),
+                        QueueNodeServiceGrpc.getPurgePartitionMethod(),
+                        request))
+                .thenApplyAsync(PurgePartitionResponse::getRecords, node.executor());
     }
 
     /** Repeats a call whose leader has changed or failed, because the consumers' protocols have no error that asks for a retry. */
@@ -123,15 +131,16 @@ final class LeaderCalls implements Leaders {
         });
     }
 
-    private <T> CompletableFuture<T> at(
+    private <Q extends MessageLite, T> CompletableFuture<T> at(
             long groupId,
             int partition,
             Function<RequestContext, CompletableFuture<T>> here,
-            Function<Channel, ListenableFuture<T>> there) {
+            MethodDescriptor<Q, T> method,
+            Q request) {
         return GrpcFutures.outsideRequest(() -> Serial.caught(() -> {
             RequestContext context = node.ownRequest().withDeadline(TIMEOUT);
             GroupId of = node.state().group(node.state().queueGroup(groupId), partition);
-            return node.forwarder().run(context, of, () -> here.apply(context), there);
+            return node.forwarder().runBundled(context, of, () -> here.apply(context), method, () -> request);
         }));
     }
 }

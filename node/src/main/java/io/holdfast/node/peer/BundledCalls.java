@@ -1,0 +1,210 @@
+package io.holdfast.node.peer;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.protobuf.StatusProto;
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.WakeUps;
+import io.holdfast.internal.v1.BundleRequest;
+import io.holdfast.internal.v1.BundleResponse;
+import io.holdfast.internal.v1.BundleServiceGrpc;
+import io.holdfast.internal.v1.BundledAnswer;
+import io.holdfast.internal.v1.BundledCall;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends calls to one other node over a shared stream. A call fails as it would on its own: with the status that the node has sent, with that
+ * of the stream, or with DEADLINE_EXCEEDED. Nothing is repeated; after the end of a stream, the next call opens a new one. Any thread.
+ */
+public final class BundledCalls {
+    /** A call can fail this much after its deadline, so that many late calls need few timers. */
+    private static final long SWEEP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Channel channel;
+    private final Timer timer;
+    private final AtomicLong ids = new AtomicLong();
+
+    /** Guarded by this object, like the state of the streams. */
+    private @Nullable Stream current;
+
+    private record Call<R>(
+            BundledCall.Builder message,
+            int bytes,
+            long deadlineNanos,
+            MethodDescriptor.Marshaller<R> responses,
+            CompletableFuture<R> result) {
+        void answered(BundledAnswer answer) {
+            try {
+                if (answer.hasFailure()) {
+                    result.completeExceptionally(
+                            StatusProto.toStatusRuntimeException(com.google.rpc.Status.parseFrom(answer.getFailure())));
+                } else {
+                    result.complete(Bundles.parse(responses, answer.getResponse()));
+                }
+            } catch (InvalidProtocolBufferException e) {
+                result.completeExceptionally(Status.INTERNAL.withCause(e).asRuntimeException());
+            }
+        }
+    }
+
+    public BundledCalls(Channel channel, Timer timer) {
+        this.channel = channel;
+        this.timer = timer;
+    }
+
+    /** Whether the request is small enough. If the other node refused a message for its size, all calls of the stream would fail. */
+    public static boolean takes(MessageLite request) {
+        return request.getSerializedSize() <= Bundles.BYTES_MAX;
+    }
+
+    /**
+     * Completes on the event loop of the connection, so what follows must not block.
+     *
+     * @param principal for whom the call is forwarded
+     */
+    public <Q extends MessageLite, R> CompletableFuture<R> call(
+            MethodDescriptor<Q, R> method, Q request, String principal, long timeoutNanos) {
+        long id = ids.incrementAndGet();
+        BundledCall.Builder message = BundledCall.newBuilder()
+                .setId(id)
+                .setMethod(method.getFullMethodName())
+                .setRequest(request.toByteString())
+                .setPrincipal(principal);
+        Call<R> call = new Call<>(
+                message,
+                request.getSerializedSize() + method.getFullMethodName().length() + principal.length(),
+                timer.nanoTime() + timeoutNanos,
+                method.getResponseMarshaller(),
+                new CompletableFuture<>());
+        Stream stream;
+        boolean isNew;
+        synchronized (this) {
+            isNew = current == null;
+            stream = current == null ? new Stream() : current;
+            stream.sweepBy(call.deadlineNanos); // first, because it throws while the node stops
+            stream.open.put(id, call);
+            current = stream;
+        }
+        if (isNew) {
+            Context.ROOT.run(stream::start); // the stream outlives the request that opens it
+        }
+        stream.unsent.add(call);
+        return call.result;
+    }
+
+    private final class Stream extends ClientCall.Listener<BundleResponse> implements Bundles.Sink<Call<?>> {
+        final Map<Long, Call<?>> open = new HashMap<>();
+        final Bundles<Call<?>> unsent = new Bundles<>(this, task -> timer.schedule(task, 0));
+        private volatile @Nullable ClientCall<BundleRequest, BundleResponse> started;
+        private @Nullable Long sweepNanos;
+
+        void start() {
+            ClientCall<BundleRequest, BundleResponse> call = channel.newCall(
+                    BundleServiceGrpc.getBundleMethod(),
+                    CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor()));
+            call.start(this, new Metadata());
+            call.request(Integer.MAX_VALUE);
+            started = call;
+        }
+
+        @Override
+        public int bytesOf(Call<?> call) {
+            return call.bytes;
+        }
+
+        @Override
+        public boolean isReady() {
+            ClientCall<?, ?> call = started;
+            return call != null && call.isReady();
+        }
+
+        @Override
+        public void onReady() {
+            unsent.resume();
+        }
+
+        @Override
+        public void send(List<Call<?>> calls) {
+            BundleRequest.Builder bundle = BundleRequest.newBuilder();
+            long now = timer.nanoTime();
+            for (Call<?> call : calls) {
+                bundle.addCalls(call.message.setTimeoutNs(call.deadlineNanos - now));
+                call.message.clear(); // the call may wait long for its answer
+            }
+            Objects.requireNonNull(started).sendMessage(bundle.build());
+        }
+
+        @Override
+        public void onMessage(BundleResponse bundle) {
+            WakeUps.together(() -> {
+                for (BundledAnswer answer : bundle.getAnswersList()) {
+                    Call<?> call;
+                    synchronized (BundledCalls.this) {
+                        call = open.remove(answer.getId());
+                    }
+                    if (call != null) {
+                        call.answered(answer);
+                    }
+                }
+            });
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            List<Call<?>> lost;
+            synchronized (BundledCalls.this) {
+                current = null;
+                lost = List.copyOf(open.values());
+                open.clear();
+            }
+            fail(lost, (status.isOk() ? Status.UNAVAILABLE : status).asRuntimeException(trailers));
+        }
+
+        void sweepBy(long nanos) {
+            if (sweepNanos == null || nanos - sweepNanos < -SWEEP_NANOS_MIN) {
+                timer.schedule(() -> sweep(nanos), nanos - timer.nanoTime());
+                sweepNanos = nanos;
+            }
+        }
+
+        private void sweep(long plannedNanos) {
+            List<Call<?>> late = new ArrayList<>();
+            synchronized (BundledCalls.this) {
+                if (sweepNanos == null || sweepNanos != plannedNanos) { // an earlier sweep has replaced this one
+                    return;
+                }
+                sweepNanos = null;
+                long now = timer.nanoTime();
+                open.values().removeIf(call -> call.deadlineNanos - now <= 0 && late.add(call));
+                open.values().stream()
+                        .mapToLong(call -> call.deadlineNanos - now)
+                        .min()
+                        .ifPresent(left -> sweepBy(now + Math.max(left, SWEEP_NANOS_MIN)));
+            }
+            if (!late.isEmpty()) {
+                fail(late, Status.DEADLINE_EXCEEDED.asRuntimeException());
+            }
+        }
+
+        private void fail(List<Call<?>> calls, RuntimeException failure) {
+            calls.forEach(call -> call.result.completeExceptionally(failure));
+            unsent.removeIf(call -> call.result.isDone());
+        }
+    }
+}
