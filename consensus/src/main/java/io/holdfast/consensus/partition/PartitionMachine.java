@@ -277,8 +277,8 @@ final class PartitionMachine extends GroupMachine {
     @Override
     protected @Nullable ByteBuffer tryExecute(EntryId id, ByteBuffer command) throws IOException {
         PartitionCommand parsed = CommandBytes.parse(command);
-        boolean isQuick = PartitionState.isQuick(parsed)
-                && (parsed.getAppend().getPayload().isEmpty() || log().takesAtOnce(frame(id)));
+        boolean isQuick =
+                state().isQuick(parsed) && (parsed.getAppend().getPayload().isEmpty() || log().takesAtOnce(frame(id)));
         return isQuick ? execute(id, parsed, command) : null;
     }
 

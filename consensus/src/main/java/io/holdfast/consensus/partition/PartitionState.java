@@ -40,6 +40,9 @@ import java.util.Map;
  * the last checkpoint and applies the entries after it again.
  */
 final class PartitionState {
+    /** About a hundred operations. */
+    private static final int QUICK_COMMAND_BYTES_MAX = 4 << 10;
+
     private final CheckpointRows rows;
     private final long rowsGeneration;
     private final Map<Integer, ReplicatedTable> tables = new HashMap<>();
@@ -115,10 +118,17 @@ final class PartitionState {
 
     // ---- apply
 
-    /** Whether the command only appends records, and needs no rows from disk. */
-    static boolean isQuick(PartitionCommand command) {
-        if (!command.hasAppend() || command.getComponentsCount() > 0) {
+    /** Whether the command only appends records and changes queue groups, and needs no rows from disk. */
+    boolean isQuick(PartitionCommand command) {
+        if (!command.hasAppend() && command.getCommandCase() != PartitionCommand.CommandCase.COMMAND_NOT_SET) {
             return false;
+        }
+        for (ComponentCommand component : command.getComponentsList()) {
+            if (component.getComponent() != QueueTable.TYPE.id()
+                    || component.getCommand().size() > QUICK_COMMAND_BYTES_MAX
+                    || !table(QueueTable.TYPE).isSmall()) {
+                return false;
+            }
         }
         for (BatchHeader batch : command.getAppend().getBatchesList()) {
             if (batch.hasMessageIds() || batch.hasScheduled() || batch.hasDue()) {

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class QueueTable implements ReplicatedTable {
     public static final TableType<QueueTable> TYPE = new TableType<>(2, QueueTable::load);
 
+    private static final int SMALL_RUNS_MAX = 1_000;
+
     private final Map<Long, QueueState> states = new TreeMap<>();
     /** Groups that changed since the last checkpoint. */
     private final Set<Long> dirty = new HashSet<>();
@@ -180,6 +182,11 @@ public final class QueueTable implements ReplicatedTable {
         return needed;
     }
 
+    /** The same for all groups. */
+    public long needed() {
+        return needed(states.keySet());
+    }
+
     public long clockMs() {
         return clockMs;
     }
@@ -190,6 +197,15 @@ public final class QueueTable implements ReplicatedTable {
 
     public Collection<QueueState> states() {
         return Collections.unmodifiableCollection(states.values());
+    }
+
+    /** Whether any operation takes little time, even one that visits all ranges of its group. */
+    public boolean isSmall() {
+        int runs = 0;
+        for (QueueState state : states.values()) {
+            runs += state.runs().size();
+        }
+        return runs <= SMALL_RUNS_MAX;
     }
 
     /** Whether the passage of time can change the state, or dead records must still be moved. */
