@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.WakeUps;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,7 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
     private final Executor executor;
     private final Timer timer;
     private final Decider<R, A> decider;
+    private final Runnable requestEntry = this::requestEntry;
     private final Deque<R> waiting = new ArrayDeque<>();
     private Phase phase = Phase.IDLE;
     /** Time since which the waiting requests have been delayed. Valid in the phase {@code IDLE}. */
@@ -148,7 +151,15 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
             }
             phase = Phase.REQUESTED;
         }
-        executor.execute(entries::proposeCommands);
+        WakeUps.wake(requestEntry); // requests that arrive together share the command
+    }
+
+    private void requestEntry() {
+        try {
+            executor.execute(entries::proposeCommands);
+        } catch (RejectedExecutionException stopping) {
+            refuseWaiting(Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try another node: this one stops"));
+        }
     }
 
     /** Refuses the waiting requests. None of them was proposed. */

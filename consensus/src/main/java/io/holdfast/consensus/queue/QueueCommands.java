@@ -2,6 +2,7 @@ package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.Activity;
 import io.holdfast.consensus.component.CommandQueue;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.internal.v1.QueueReply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
     private final LeaderClock clock;
     private final ReadyWaiters waiters;
     private final EarlyLeases earlyLeases;
+    private final RecordCache.View records;
     private final Activity activity;
 
     /** @param activity is updated for each applied command */
@@ -25,12 +27,14 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
             LeaderClock clock,
             ReadyWaiters waiters,
             EarlyLeases earlyLeases,
+            RecordCache.View records,
             Activity activity) {
         this.partition = partition;
         this.dispatcher = dispatcher;
         this.clock = clock;
         this.waiters = waiters;
         this.earlyLeases = earlyLeases;
+        this.records = records;
         this.activity = activity;
     }
 
@@ -39,6 +43,7 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
         if (!partition.leads()) {
             throw partition.notLeader();
         }
+        records.forgetBefore(partition.ask(QueueTable::needed));
         long now = clock.nowMs();
         QueueEntry entry = new QueueEntry(partition, dispatcher, requests, now);
         entry.decide();

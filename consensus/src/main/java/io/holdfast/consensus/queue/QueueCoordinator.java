@@ -94,7 +94,7 @@ public final class QueueCoordinator {
                 partition.entries(),
                 executor,
                 resources.timer(),
-                new QueueCommands(partition, dispatcher, clock, waiters, earlyLeases, activity));
+                new QueueCommands(partition, dispatcher, clock, waiters, earlyLeases, records, activity));
     }
 
     private LogSlice readIfThere(long offset, long untilOffset, int bytesMax) {
@@ -276,9 +276,12 @@ public final class QueueCoordinator {
         List<Long> overdue = new ArrayList<>();
         List<Long> deleted = new ArrayList<>();
         boolean[] timed = new boolean[1];
+        boolean[] ready = new boolean[1];
+        long endOfLog = partition.stableOffset();
         partition.ask(table -> {
             timed[0] = table.isActive();
             for (QueueState state : table.states()) {
+                ready[0] |= state.hasReady(now, endOfLog);
                 if (policies.isDeleted(state.groupId())) {
                     deleted.add(state.groupId());
                 } else if (!state.runs().overdue(now, 1).isEmpty()) {
@@ -298,7 +301,9 @@ public final class QueueCoordinator {
             activity.calm(changes);
             records.forget();
         }
-        waiters.wake();
+        if (ready[0] || !deleted.isEmpty()) {
+            waiters.wake();
+        }
     }
 
     private void expire(List<Long> groupIds) {

@@ -119,7 +119,7 @@ final class ReadyWaiters {
     /** Checks, on the executor, which members can get records now. */
     void wake() {
         synchronized (this) {
-            if (waiters.isEmpty()) {
+            if (areAllLeasing()) { // the end of their entry wakes them
                 return;
             }
             if (waking) {
@@ -129,6 +129,15 @@ final class ReadyWaiters {
             waking = true;
         }
         executor.execute(this::look);
+    }
+
+    private boolean areAllLeasing() {
+        for (Waiter waiter : waiters) {
+            if (!waiter.isLeasing()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void look() {

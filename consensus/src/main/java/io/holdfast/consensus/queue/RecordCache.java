@@ -145,6 +145,16 @@ public final class RecordCache {
             return wanted;
         }
 
+        /** Drops the batches that end before this offset. If they waited for eviction, the garbage collector would copy each of them. */
+        synchronized void forgetBefore(long offset) {
+            for (Map.Entry<Long, Long> first = extents.firstEntry();
+                    first != null && first.getValue() <= offset;
+                    first = extents.firstEntry()) {
+                cache.batches.invalidate(new Key(this, first.getKey()));
+                extents.pollFirstEntry();
+            }
+        }
+
         synchronized void forget() {
             extents.keySet().forEach(first -> cache.batches.invalidate(new Key(this, first)));
             extents.clear();

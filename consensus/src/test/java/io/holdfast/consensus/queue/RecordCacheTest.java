@@ -75,6 +75,22 @@ class RecordCacheTest {
     }
 
     @Test
+    void shouldForgetOnlyTheBatchesBeforeAnOffset() {
+        for (int i = 0; i < 3; i++) {
+            append(batch(new byte[10], 2));
+        }
+        records.at(0);
+        records.at(5);
+
+        records.forgetBefore(3);
+
+        assertThat(records.at(2)).isNotNull();
+        assertThat(reads).containsExactly(0L);
+        assertThat(records.at(1)).isNotNull();
+        assertThat(reads).containsExactly(0L, 1L);
+    }
+
+    @Test
     void shouldShowABatchThatCannotBeDecodedAsOneRecord() {
         append(batch("before".getBytes(UTF_8), 3));
         ByteBuffer broken = batch(new byte[1000], 1000);
