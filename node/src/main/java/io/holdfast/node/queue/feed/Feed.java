@@ -1,6 +1,8 @@
 package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.WakeUps;
+import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.Candidate;
 import io.holdfast.internal.v1.RollCallResponse;
 import io.holdfast.node.message.ConsumerTerms;
@@ -9,6 +11,9 @@ import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.queue.feed.LeasedMessage.Settling;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Outcome;
+import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +43,11 @@ public final class Feed {
     private static final long BYTES_IN_FLIGHT = 2 << 20;
     private static final long BYTES_PER_TAKE_MIN = 64 << 10;
 
+    /** Accepts wait so long for others, to share a call and an entry. */
+    static final Duration ACCEPT_WAIT = Duration.ofMillis(50);
+
+    static final int ACCEPTS_WAITING_MAX = 1_000;
+
     final long groupId;
     final String member;
     final Leaders leaders;
@@ -48,6 +59,9 @@ public final class Feed {
     private final Queue<Settling> settlings = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWaking = new AtomicBoolean();
 
+    private final AtomicInteger waitingAccepts = new AtomicInteger();
+    private volatile boolean areSettlingsDue;
+    private volatile boolean letsAcceptsWait;
     private boolean hasSingleConsumer;
     private int firstLine;
 
@@ -57,8 +71,21 @@ public final class Feed {
     /** One message, and how many more were ready. */
     public record Got(LeasedMessage message, long remaining) {}
 
-    /** What can change about the group. */
-    record Shape(int partitions, boolean hasSingleConsumer) {}
+    /**
+     * What can change about the group.
+     *
+     * @param letsAcceptsWait whether late accepts hold back no other records
+     */
+    record Shape(int partitions, boolean hasSingleConsumer, boolean letsAcceptsWait) {
+        static Shape of(int partitions, QueueConfig config) {
+            return new Shape(
+                    partitions,
+                    config.getOrder() == QueueOrder.QUEUE_ORDER_EXCLUSIVE,
+                    !QueuePolicy.keepsOrder(config.getOrder())
+                            && config.getMemberInFlightMax() == 0
+                            && config.getInFlightMax() >= 10 * ACCEPTS_WAITING_MAX);
+        }
+    }
 
     Feed(long groupId, Shape shape, String member, Leaders leaders, Serial serial) {
         this.groupId = groupId;
@@ -71,6 +98,7 @@ public final class Feed {
 
     private void reshape(Shape shape) {
         hasSingleConsumer = shape.hasSingleConsumer;
+        letsAcceptsWait = shape.letsAcceptsWait;
         while (lines.size() < shape.partitions) {
             lines.add(new Line(this, lines.size(), serial));
         }
@@ -177,7 +205,21 @@ public final class Feed {
         if (!settling.returns()) {
             freeCredit(settling);
         }
-        wake();
+        boolean mayWait = letsAcceptsWait && settling.settlement().getOutcome() == Outcome.OUTCOME_ACCEPT;
+        int waiting = mayWait ? waitingAccepts.incrementAndGet() : ACCEPTS_WAITING_MAX;
+        if (waiting >= ACCEPTS_WAITING_MAX) {
+            areSettlingsDue = true;
+            wake();
+        } else if (waiting == 1) {
+            serial.schedule(this::sendSettlings, ACCEPT_WAIT.toNanos());
+        }
+    }
+
+    private void sendSettlings() {
+        if (!settlings.isEmpty()) {
+            areSettlingsDue = true;
+            proceed();
+        }
     }
 
     private static void freeCredit(Settling settling) {
@@ -188,10 +230,7 @@ public final class Feed {
 
     /** Completes when the settlements so far have taken effect, or no leader has answered for long. It never fails. */
     public CompletableFuture<Void> synced() {
-        return patiently(call(() -> {
-            collectSettlings();
-            return allLines(line -> line.settlements().applied());
-        }));
+        return patiently(call(() -> allLines(line -> line.settlements().applied())));
     }
 
     // ---- tasks
@@ -205,9 +244,16 @@ public final class Feed {
         }
     }
 
-    /** Makes the calls that are due. No partition is always the first to ask for credit. */
+    /** Makes the calls that are due. They leave together, so that they can share an entry. */
     void proceed() {
-        collectSettlings();
+        if (areSettlingsDue || lines.stream().anyMatch(Line::expectsEntry)) {
+            collectSettlings();
+        }
+        WakeUps.together(this::proceedInLines);
+    }
+
+    /** No partition is always the first to ask for credit. */
+    private void proceedInLines() {
         int count = lines.size();
         int first = firstLine;
         for (int i = 0; i < count; i++) {
@@ -226,6 +272,8 @@ public final class Feed {
     }
 
     private void collectSettlings() {
+        areSettlingsDue = false;
+        waitingAccepts.set(0); // first, so that an accept which stays behind sets a timer
         for (Settling settling = settlings.poll(); settling != null; settling = settlings.poll()) {
             settling.message().line.settlements().add(settling);
             if (settling.returns()) {
@@ -271,6 +319,7 @@ public final class Feed {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(ok -> work.get());
         serial.submit(() -> {
+            collectSettlings();
             turn.complete(null);
             proceed();
         });

@@ -109,6 +109,11 @@ final class Line {
         }
     }
 
+    /** Whether the next take leases records at once, so that settlements can share its entry. */
+    boolean expectsEntry() {
+        return hasBacklog && taking == null;
+    }
+
     private long recordedVersion() {
         Attendance known = recorded;
         return known == null ? 0 : known.getVersion();

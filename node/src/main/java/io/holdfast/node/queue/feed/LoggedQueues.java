@@ -26,7 +26,6 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
-import io.holdfast.v1.QueueOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -188,8 +187,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     }
 
     private static Feed.Shape shape(GroupRow group, TopicRow topic) {
-        return new Feed.Shape(
-                topic.getAssignmentsCount(), group.getConfig().getOrder() == QueueOrder.QUEUE_ORDER_EXCLUSIVE);
+        return Feed.Shape.of(topic.getAssignmentsCount(), group.getConfig());
     }
 
     private RollCallResponse rollCall(RollCallRequest request) {

@@ -34,9 +34,12 @@ final class Serial {
         drain();
     }
 
-    /** Never runs the task on this thread. */
+    /** Never runs the task within this call. */
     void submit(Runnable task) {
         tasks.add(task);
+        if (isRunning.get()) { // that thread looks for tasks when it has ended
+            return;
+        }
         try {
             pool.execute(this::drain);
         } catch (RejectedExecutionException stopping) {

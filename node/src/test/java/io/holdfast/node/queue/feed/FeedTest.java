@@ -8,6 +8,8 @@ import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,7 @@ class FeedTest {
     private final Feed feed = feed(leader, false);
 
     private Feed feed(FakeLeader of, boolean hasSingleConsumer) {
-        return new Feed(1, new Feed.Shape(1, hasSingleConsumer), "m", of, steps.newSerial());
+        return new Feed(1, new Feed.Shape(1, hasSingleConsumer, !hasSingleConsumer), "m", of, steps.newSerial());
     }
 
     private void append(FakeLeader to, int records) {
@@ -106,6 +108,61 @@ class FeedTest {
 
         assertThat(synced).isCompletedWithValue(500);
         assertThat(leader.settleCalls).isEqualTo(1);
+    }
+
+    @Test
+    void shouldLetAcceptsWaitBrieflyForEachOther() {
+        TestConsumer consumer = new TestConsumer(feed, new Credit(10));
+        for (int round = 1; round <= 2; round++) {
+            for (int i = 0; i < 3; i++) {
+                append(leader, 1);
+                consumer.settleAll(Verdict.ACCEPT);
+            }
+            steps.runAll();
+            assertThat(leader.settleCalls).isEqualTo(round - 1);
+
+            steps.pass(Feed.ACCEPT_WAIT);
+            steps.runAll();
+
+            assertThat(leader.accepted).hasSize(3 * round);
+            assertThat(leader.settleCalls).isEqualTo(round);
+        }
+    }
+
+    @Test
+    void shouldSendAcceptsAtOnceIfTheyAreManyOrTheirConsumerLeaves() {
+        TestConsumer consumer = new TestConsumer(feed);
+        append(leader, Feed.ACCEPTS_WAITING_MAX);
+        consumer.settleAll(Verdict.ACCEPT);
+        steps.runAll();
+        assertThat(leader.accepted).hasSize(Feed.ACCEPTS_WAITING_MAX);
+
+        append(leader, 1);
+        consumer.settleAll(Verdict.ACCEPT);
+        CompletableFuture<Integer> cancelled = consumer.running.join().cancel().thenApply(ok -> leader.leased.size());
+        steps.runAll();
+
+        assertThat(cancelled).isCompletedWithValue(0);
+    }
+
+    @Test
+    void shouldSendAcceptsAtOnceIfOtherRecordsCanWaitForThem() {
+        QueueConfig roomy = QueueConfig.newBuilder().setInFlightMax(10_000).build();
+        assertThat(Feed.Shape.of(1, roomy).letsAcceptsWait()).isTrue();
+        for (QueueConfig.Builder config : List.of(
+                roomy.toBuilder().setOrder(QueueOrder.QUEUE_ORDER_KEYED),
+                roomy.toBuilder().setInFlightMax(100),
+                roomy.toBuilder().setMemberInFlightMax(100))) {
+            FakeLeader its = new FakeLeader(steps);
+            TestConsumer consumer =
+                    new TestConsumer(new Feed(1, Feed.Shape.of(1, config.build()), "m", its, steps.newSerial()));
+            append(its, 1);
+
+            consumer.settleAll(Verdict.ACCEPT);
+            steps.runAll();
+
+            assertThat(its.accepted).as("%s", config).hasSize(1);
+        }
     }
 
     @Test
