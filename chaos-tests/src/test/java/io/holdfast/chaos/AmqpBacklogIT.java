@@ -10,7 +10,6 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Topic;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,8 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -33,36 +30,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Time to live, length limits, dead-letter exchanges and priorities of durable queues, with RabbitMQ's Java client. */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class AmqpBacklogIT {
-    private static EmbeddedCluster cluster;
-    private static HoldfastClient client;
-
-    private final AmqpClients amqp = new AmqpClients();
-
+class AmqpBacklogIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP));
-        client = cluster.connect();
-        RunningCluster.await(
-                "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
-    }
-
-    @AfterEach
-    void disconnect() {
-        amqp.close();
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.passed();
-        cluster.close();
-    }
-
-    private Channel channel(int node) throws Exception {
-        Channel channel = amqp.connect(cluster.amqpAddress(node)).createChannel();
-        channel.confirmSelect();
-        return channel;
+        shareWith();
     }
 
     /** Its dead letters go to a queue whose name ends with "-dead". */
@@ -102,9 +73,9 @@ class AmqpBacklogIT {
 
     @Test
     void shouldSendEachKindOfDeadLetterToTheExchangeAndCreateNoTopic() throws Exception {
-        Channel channel = channel(1);
+        Channel channel = confirming(1);
         declareWithDead(channel, "kinds", Map.of("x-max-length", 2, "x-delivery-limit", 1));
-        BlockingQueue<Delivery> dead = consume(channel(2), "kinds-dead", true);
+        BlockingQueue<Delivery> dead = consume(confirming(2), "kinds-dead", true);
 
         publish(channel, "kinds", List.of("a", "b", "c"));
         assertThat(channel.messageCount("kinds")).isEqualTo(2);
@@ -124,7 +95,7 @@ class AmqpBacklogIT {
 
     @Test
     void shouldKeepOnlyRejectedMessagesThatTheExchangeRoutesNowhere() throws Exception {
-        Channel channel = channel(2);
+        Channel channel = confirming(2);
         channel.queueDeclare("lost", true, false, false, Map.of("x-dead-letter-exchange", "none", "x-max-length", 1));
         for (int i = 0; i < 3; i++) {
             publish(channel, "lost", List.of("dropped", "rejected " + i));
@@ -144,7 +115,7 @@ class AmqpBacklogIT {
 
     @Test
     void shouldRefuseExactlyWhatDoesNotFitOfABurst() throws Exception {
-        Channel channel = channel(3);
+        Channel channel = confirming(3);
         declareWithDead(channel, "full", Map.of("x-max-length", 7, "x-overflow", "reject-publish-dlx"));
 
         assertThat(publish(channel, "full", numbers(0, 20))).isFalse();
@@ -159,7 +130,7 @@ class AmqpBacklogIT {
     /** Whether a waiting consumer gets a message in time depends on the machine; SweepTest has that case. */
     @Test
     void shouldKeepNoMessageWithATimeToLiveOfZero() throws Exception {
-        Channel channel = channel(1);
+        Channel channel = confirming(1);
         channel.queueDeclare("zero", true, false, false, Map.of("x-message-ttl", 0));
 
         publish(channel, "zero", numbers(0, 3));
@@ -170,7 +141,7 @@ class AmqpBacklogIT {
 
     @Test
     void shouldDeliverByPriority() throws Exception {
-        Channel channel = channel(2);
+        Channel channel = confirming(2);
         channel.queueDeclare("ranks", true, false, false, Map.of("x-max-priority", 100));
         channel.basicPublish("", "ranks", null, "none".getBytes(UTF_8));
         for (int priority : List.of(1, 100, 50, 255)) {
@@ -188,9 +159,9 @@ class AmqpBacklogIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void shouldLoseNoDelayedMessageWhenTheLeaderStops() throws Exception {
-        declareWithDead(channel(1), "delay", Map.of("x-message-ttl", 2000));
+        declareWithDead(confirming(1), "delay", Map.of("x-message-ttl", 2000));
         int leader = cluster.leaderOf(client, "delay", 0);
-        Channel channel = channel(1 + leader % 3);
+        Channel channel = confirming(1 + leader % 3);
         List<String> texts = numbers(0, 8000);
         assertThat(publish(channel, "delay", texts)).isTrue();
         BlockingQueue<Delivery> dead = consume(channel, "delay-dead", false);

@@ -26,28 +26,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Consumers of one logged queue on different nodes. Idle partitions hibernate soon, so their terms change often. */
-class AmqpConsumersIT extends HealthyCluster {
-    private final AmqpClients amqp = new AmqpClients();
-
+class AmqpConsumersIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, "partitions.hibernate-after=1s"));
-        client = cluster.connect();
-        await("feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
-    }
-
-    @AfterEach
-    void disconnect() {
-        amqp.close();
-    }
-
-    private Channel channel(int node) throws Exception {
-        return amqp.connect(cluster.amqpAddress(node)).createChannel();
+        shareWith("partitions.hibernate-after=1s");
     }
 
     private Channel declare(String queue, Map<String, Object> arguments) throws Exception {

@@ -15,7 +15,6 @@ import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.Return;
 import com.rabbitmq.client.ShutdownSignalException;
 import com.rabbitmq.client.impl.LongStringHelper;
-import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -29,8 +28,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -43,34 +40,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** RabbitMQ's Java client, with connections to different nodes. */
 @Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class AmqpIT {
-    private static EmbeddedCluster cluster;
-    private static HoldfastClient client;
-
-    private final AmqpClients amqp = new AmqpClients();
-
+class AmqpIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, RunningCluster.KAFKA));
-        client = cluster.connect();
-        RunningCluster.await(
-                "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
-    }
-
-    @AfterEach
-    void disconnect() {
-        amqp.close();
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.passed();
-        cluster.close();
-    }
-
-    private Channel channel(int node) throws Exception {
-        return amqp.connect(cluster.amqpAddress(node)).createChannel();
+        shareWith(RunningCluster.KAFKA);
     }
 
     private static String durable(Channel channel, String name) throws IOException {

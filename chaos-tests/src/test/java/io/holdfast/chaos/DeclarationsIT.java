@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.rabbitmq.client.Channel;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueGroupConfig;
@@ -21,8 +20,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -31,35 +28,13 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** How namespaces, exchanges, queues and bindings begin and end, over HTTP and AMQP, on different nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class DeclarationsIT {
-    private static EmbeddedCluster cluster;
-    private static HoldfastClient client;
+class DeclarationsIT extends AmqpCluster {
     private static HttpCaller http;
-
-    private final AmqpClients amqp = new AmqpClients();
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP));
-        client = cluster.connect();
+        shareWith();
         http = new HttpCaller(cluster);
-        await("feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
-    }
-
-    @AfterEach
-    void disconnect() {
-        amqp.close();
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.passed();
-        cluster.close();
-    }
-
-    private Channel channel(int node) throws Exception {
-        return amqp.connect(cluster.amqpAddress(node)).createChannel();
     }
 
     private static JsonNode ok(HttpCaller.Answer answer) {

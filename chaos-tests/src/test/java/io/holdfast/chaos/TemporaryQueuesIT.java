@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
-import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +19,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -31,42 +28,15 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Temporary queues whose publishers and consumers are on other nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class TemporaryQueuesIT {
-    private static EmbeddedCluster cluster;
-
-    private final AmqpClients amqp = new AmqpClients();
-
+class TemporaryQueuesIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, "temporary.queue-memory=4MiB"));
-        try (HoldfastClient client = cluster.connect()) {
-            RunningCluster.await(
-                    "feature level 2",
-                    PATIENCE,
-                    () -> client.cluster().describe().featureLevel() >= 2);
-        }
-    }
-
-    @AfterEach
-    void disconnect() {
-        amqp.close();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.passed();
-        cluster.close();
-    }
-
-    private Channel channel(int node) throws Exception {
-        Channel channel = amqp.connect(cluster.amqpAddress(node)).createChannel();
-        channel.confirmSelect();
-        return channel;
+        shareWith("temporary.queue-memory=4MiB");
     }
 
     /** A node drops messages for a queue that it has not learned of yet. A passive declaration makes it catch up. */
     private Channel publisher(int node, String queue) throws Exception {
-        Channel channel = channel(node);
+        Channel channel = confirming(node);
         channel.queueDeclarePassive(queue);
         return channel;
     }
@@ -88,9 +58,9 @@ class TemporaryQueuesIT {
     @Test
     @Order(1)
     void shouldPassMessagesInOrderFromOneNodeThroughAnotherToAThird() throws Exception {
-        String queue = declare(channel(1));
+        String queue = declare(confirming(1));
         Channel publisher = publisher(2, queue);
-        Channel consumer = channel(3);
+        Channel consumer = confirming(3);
         consumer.basicQos(50);
         BlockingQueue<Delivery> deliveries = consume(consumer, queue, false);
 
@@ -111,7 +81,7 @@ class TemporaryQueuesIT {
     @Test
     @Order(2)
     void shouldRefuseMessagesBeyondTheMemoryOfAQueue() throws Exception {
-        String queue = declare(channel(1));
+        String queue = declare(confirming(1));
         Channel publisher = publisher(2, queue);
 
         for (int i = 0; i < 10; i++) {
@@ -128,9 +98,9 @@ class TemporaryQueuesIT {
     @Order(3)
     @Tag("slow")
     void shouldSlowAPublisherDownToItsConsumerInsteadOfRefusingMessages() throws Exception {
-        String queue = declare(channel(1));
+        String queue = declare(confirming(1));
         Channel publisher = publisher(2, queue);
-        Channel consumer = channel(3);
+        Channel consumer = confirming(3);
         consumer.basicQos(1);
         consumer.basicConsume(
                 queue,
@@ -150,7 +120,7 @@ class TemporaryQueuesIT {
     void shouldKeepNothingOfTenThousandQueuesThatCameAndWent() throws Exception {
         List<Callable<Void>> clients = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            Channel declaring = channel(i % 3 + 1);
+            Channel declaring = confirming(i % 3 + 1);
             Connection using = amqp.connect(cluster.amqpAddress(i % 2 + 1));
             clients.add(() -> {
                 for (int round = 0; round < 200; round++) {
@@ -183,8 +153,8 @@ class TemporaryQueuesIT {
     @Test
     @Order(4)
     void shouldReturnHeldMessagesAndCancelConsumersWhenTheOtherNodeStops() throws Exception {
-        Channel staying = channel(1);
-        Channel leaving = channel(3);
+        Channel staying = confirming(1);
+        Channel leaving = confirming(3);
         String remaining = declare(staying);
         String vanishing = declare(leaving);
         BlockingQueue<String> cancelled = new LinkedBlockingQueue<>();
