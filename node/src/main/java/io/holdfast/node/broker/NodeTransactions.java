@@ -1,5 +1,6 @@
 package io.holdfast.node.broker;
 
+import io.holdfast.v1.ErrorReason;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
@@ -138,11 +139,31 @@ final class NodeTransactions {
                         CommitTransactionRequest.newBuilder()
                                 .setTransaction(transaction)
                                 .build())
-                .thenAccept(committed -> id.next = committed.getNext());
+                .thenAccept(committed -> id.next = committed.getNext())
+                .exceptionallyCompose(failure -> {
+                    Refusal why = Errors.refusal(failure);
+                    if (why.reason() != ErrorReason.ERROR_REASON_INTERNAL) {
+                        throw why;
+                    }
+                    // It may be open, and hold its queues. If it has committed, the coordinator refuses the abort.
+                    return tryAbort(id, transaction).thenAccept(isAborted -> {
+                        throw isAborted ? rolledBack(why) : why.withUnknownOutcome();
+                    });
+                });
     }
 
     /** Fails with the cause. If the abort fails too, the timeout ends the transaction. */
     private CompletableFuture<TransactionRef> abort(Id id, TransactionRef transaction, Throwable cause) {
+        return tryAbort(id, transaction).thenApply(isAborted -> {
+            throw rolledBack(Errors.refusal(cause));
+        });
+    }
+
+    private static Refusal rolledBack(Refusal why) {
+        return Refusal.of(why.reason(), "the transaction is rolled back: " + why.message(), why.facts());
+    }
+
+    private CompletableFuture<Boolean> tryAbort(Id id, TransactionRef transaction) {
         return repeated(
                         TransactionServiceGrpc.getAbortTransactionMethod(),
                         AbortTransactionRequest.newBuilder()
@@ -150,8 +171,7 @@ final class NodeTransactions {
                                 .build())
                 .handle((aborted, failure) -> {
                     id.next = failure == null ? aborted.getNext() : null;
-                    Refusal why = Errors.refusal(cause);
-                    throw Refusal.of(why.reason(), "the transaction is rolled back: " + why.message(), why.facts());
+                    return failure == null;
                 });
     }
 

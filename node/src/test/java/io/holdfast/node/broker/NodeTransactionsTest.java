@@ -31,6 +31,7 @@ class NodeTransactionsTest {
 
     private final List<String> calls = new ArrayList<>();
     private final Queue<ErrorReason> failuresOfCommits = new ArrayDeque<>();
+    private boolean isAbortRefused;
     private final NodeTransactions transactions = new NodeTransactions(
             new NodeContext(
                     ConfigSource.loadForDevelopment(Map.of(), List.of()),
@@ -55,6 +56,9 @@ class NodeTransactionsTest {
             if (name.equals(COMMIT) && !failuresOfCommits.isEmpty()) {
                 return CompletableFuture.failedFuture(Refusal.of(failuresOfCommits.remove(), "no"));
             }
+            if (name.equals(ABORT) && isAbortRefused) {
+                return CompletableFuture.failedFuture(Refusal.of(ErrorReason.ERROR_REASON_PRODUCER_FENCED, "no"));
+            }
             Object response = switch (name) {
                 case OPEN -> OpenTransactionalIdResponse.getDefaultInstance();
                 case COMMIT -> CommitTransactionResponse.getDefaultInstance();
@@ -77,6 +81,26 @@ class NodeTransactionsTest {
         assertThat(transactions.run(transaction -> WRITTEN)).isCompleted();
 
         assertThat(calls).containsExactly(OPEN, COMMIT, COMMIT, OPEN, COMMIT);
+    }
+
+    @Test
+    void shouldAbortAfterACommitHasFailedUnexpectedly() {
+        failuresOfCommits.add(ErrorReason.ERROR_REASON_INTERNAL);
+
+        CompletableFuture<Void> result = transactions.run(transaction -> WRITTEN);
+
+        assertThat(calls).containsExactly(OPEN, COMMIT, ABORT);
+        assertThat(refusal(result).outcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);
+        assertThat(refusal(result).message()).contains("rolled back");
+    }
+
+    @Test
+    void shouldNotCallSuchACommitRolledBackIfItsAbortFails() {
+        failuresOfCommits.add(ErrorReason.ERROR_REASON_INTERNAL);
+        isAbortRefused = true;
+
+        assertThat(refusal(transactions.run(transaction -> WRITTEN)).outcome())
+                .isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
     }
 
     @Test
