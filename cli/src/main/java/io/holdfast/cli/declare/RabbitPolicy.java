@@ -1,5 +1,7 @@
 package io.holdfast.cli.declare;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import io.holdfast.text.WatchedText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -110,7 +112,7 @@ record RabbitPolicy(
         return namespace.equals(what.namespace())
                 && target.applyTo.contains(applyTo)
                 && Collections.disjoint(target.foreignKeys, definition.keySet())
-                && pattern.matcher(new CountedText(what.name())).find();
+                && pattern.matcher(bounded(what.name())).find();
     }
 
     @Override
@@ -119,36 +121,12 @@ record RabbitPolicy(
     }
 
     /** Ends a match that would take too long. */
-    private final class CountedText implements CharSequence {
-        private final String text;
-        private int steps;
-
-        CountedText(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public char charAt(int index) {
-            if (++steps > MATCH_STEPS_MAX) {
-                throw new ConfigException(
-                        RabbitPolicy.this + ": simplify its pattern: it takes too long for the name " + text);
+    private CharSequence bounded(String text) {
+        AtomicInteger steps = new AtomicInteger();
+        return new WatchedText(text, () -> {
+            if (steps.incrementAndGet() > MATCH_STEPS_MAX) {
+                throw new ConfigException(this + ": simplify its pattern: it takes too long for the name " + text);
             }
-            return text.charAt(index);
-        }
-
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.subSequence(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
-        }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.queue.letters;
 
+import io.holdfast.text.WatchedText;
 import io.holdfast.consensus.Refusal;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -61,7 +62,7 @@ final class ReasonRegex {
         reads = 0;
         deadlineNanos = System.nanoTime() + NANOS_MAX;
         try {
-            return pattern.matcher(new Counted(reason)).find();
+            return pattern.matcher(new WatchedText(reason, this::countRead)).find();
         } catch (StackOverflowError e) {
             throw tooComplex();
         }
@@ -71,34 +72,9 @@ final class ReasonRegex {
         return Refusal.invalid("use a simpler regular expression in the filter: this one can take too many steps");
     }
 
-    private final class Counted implements CharSequence {
-        private final String text;
-
-        Counted(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public char charAt(int index) {
-            if (++reads > READS_MAX || (reads % CLOCK_EVERY == 0 && System.nanoTime() - deadlineNanos > 0)) {
-                throw tooComplex();
-            }
-            return text.charAt(index);
-        }
-
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.subSequence(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
+    private void countRead() {
+        if (++reads > READS_MAX || (reads % CLOCK_EVERY == 0 && System.nanoTime() - deadlineNanos > 0)) {
+            throw tooComplex();
         }
     }
 }
