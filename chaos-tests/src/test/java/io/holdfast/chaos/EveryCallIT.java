@@ -1,13 +1,16 @@
 package io.holdfast.chaos;
 
+import io.holdfast.v1.RequestReplyRequest;
+import io.holdfast.v1.SubscribeRequest;
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
-import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
@@ -30,11 +33,9 @@ import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.v1.BindRequest;
 import io.holdfast.v1.Binding;
-import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.DeclareExchangeRequest;
 import io.holdfast.v1.DeleteExchangeRequest;
 import io.holdfast.v1.Exchange;
-import io.holdfast.v1.ExchangeServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.OpenProducerResponse;
@@ -46,11 +47,9 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.UnbindRequest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,9 +81,11 @@ class EveryCallIT extends HealthyCluster {
             "ListQueueGroups",
             "ListQueues",
             "ListTopics",
+            "ListTransactions",
             "LookupOffsets",
             "OpenProducer",
             "PublishBatches",
+            "PublishMessages",
             "PublishStream",
             "ReadStream",
             "Receive",
@@ -101,8 +102,15 @@ class EveryCallIT extends HealthyCluster {
                     DeclareExchangeRequest.newBuilder()
                             .setExchange(Exchange.newBuilder().setName("missing"))
                             .build(),
+            "Subscribe", SubscribeRequest.newBuilder().addSubjects("missing").build(),
+            "RequestReply",
+                    RequestReplyRequest.newBuilder()
+                            .setRecord(Record.newBuilder().setSubject("missing"))
+                            .build(),
             "DeleteExchange",
                     DeleteExchangeRequest.newBuilder().setName("missing").build());
+
+    private static final Pattern SERVICE = Pattern.compile("^service (\\w+)", Pattern.MULTILINE);
 
     private static ManagedChannel channel;
 
@@ -127,23 +135,20 @@ class EveryCallIT extends HealthyCluster {
 
     /** From the description of the API, so that a new call is here without being added. */
     static List<MethodDescriptor<?, ?>> calls() throws IOException, ReflectiveOperationException {
-        FileDescriptorSet files;
-        try (InputStream description = Files.newInputStream(Path.of("..", "proto", "api.binpb"))) {
-            files = FileDescriptorSet.parseFrom(description);
-        }
-        Set<MethodDescriptor<?, ?>> calls =
-                new LinkedHashSet<>(DeadLetterServiceGrpc.getServiceDescriptor().getMethods());
-        calls.addAll(ExchangeServiceGrpc.getServiceDescriptor().getMethods());
-        for (FileDescriptorProto file : files.getFileList()) {
-            for (ServiceDescriptorProto service : file.getServiceList()) {
-                ServiceDescriptor methods = (ServiceDescriptor)
-                        Class.forName(file.getOptions().getJavaPackage() + "." + service.getName() + "Grpc")
-                                .getMethod("getServiceDescriptor")
-                                .invoke(null);
-                calls.addAll(methods.getMethods());
+        List<MethodDescriptor<?, ?>> calls = new ArrayList<>();
+        try (Stream<Path> files = Files.list(Path.of("../proto/src/main/protobuf/holdfast/v1"))) {
+            for (Path file : files.sorted().toList()) {
+                Matcher service = SERVICE.matcher(Files.readString(file));
+                while (service.find()) {
+                    ServiceDescriptor methods =
+                            (ServiceDescriptor) Class.forName("io.holdfast.v1." + service.group(1) + "Grpc")
+                                    .getMethod("getServiceDescriptor")
+                                    .invoke(null);
+                    calls.addAll(methods.getMethods());
+                }
             }
         }
-        return List.copyOf(calls);
+        return calls;
     }
 
     @ParameterizedTest
