@@ -1,5 +1,12 @@
 package io.holdfast.chaos;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import static io.holdfast.chaos.AmqpClients.consume;
 import static io.holdfast.chaos.AmqpClients.errorOf;
 import static io.holdfast.chaos.AmqpClients.next;
@@ -206,6 +213,21 @@ class AmqpIT extends AmqpCluster {
         assertThat(readWithKafka(out, 2)).containsExactly("plain", "committed");
         assertThat(plain.messageCount(out)).isEqualTo(2);
         assertThat(plain.basicGet(in, true)).isNull();
+    }
+
+    @Test
+    void shouldTellAKafkaProducerAtOnceThatItsBatchExceedsTheLimitOfTheQueue() throws Exception {
+        channel(3)
+                .queueDeclare(
+                        "tiny", true, false, false, Map.of("x-max-length-bytes", 5, "x-overflow", "reject-publish"));
+        try (KafkaProducer<String, String> kafka = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.kafkaAddress(3)), new StringSerializer(), new StringSerializer())) {
+            Future<RecordMetadata> sent = kafka.send(new ProducerRecord<>("tiny", "never fits"));
+
+            assertThatThrownBy(sent::get)
+                    .hasCauseInstanceOf(RecordBatchTooLargeException.class)
+                    .hasMessageContaining("the backlog of queue group 'declared' is limited to 5 bytes");
+        }
     }
 
     private static List<String> readWithKafka(String topic, int count) {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * details for programs. It has no stack trace, because it is an answer and not a bug.
  */
 public final class Refusal extends RuntimeException {
+    /** A fact of TOPIC_FULL: the batch is larger than the limit itself. */
+    public static final String NEVER_FITS = "never_fits";
+
     private static final long serialVersionUID = 1L;
 
     private final ErrorReason reason;

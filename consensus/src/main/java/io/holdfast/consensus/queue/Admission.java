@@ -1,5 +1,7 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.v1.WriteOutcome;
+import java.util.Map;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
@@ -127,12 +129,14 @@ public final class Admission {
 
     private static Refusal full(Group group, Batch batch, BacklogPolicy policy) {
         boolean neverFits = batch.records > policy.recordsMax() || batch.valueBytes > policy.bytesMax();
-        return Refusal.later(
+        return new Refusal(
                 ErrorReason.ERROR_REASON_TOPIC_FULL,
+                WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
                 (neverFits ? "send smaller batches" : "consume records")
                         + ", or raise the limit: the backlog of queue group '" + group.name + "' is limited to "
                         + policy.limits() + ", and has no room for this batch",
-                RETRY_AFTER);
+                RETRY_AFTER,
+                neverFits ? Map.of(Refusal.NEVER_FITS, "true") : Map.of());
     }
 
     private <T> void append(Waiting<T> one) {

@@ -73,6 +73,7 @@ public final class KafkaErrors {
     private static final short OFFSET_OUT_OF_RANGE = 1;
     private static final short CORRUPT_MESSAGE = 2;
     private static final short MESSAGE_TOO_LARGE = 10;
+    private static final short RECORD_LIST_TOO_LARGE = 18;
     private static final short NOT_ENOUGH_REPLICAS = 19;
     private static final short NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20;
     private static final short OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
@@ -184,13 +185,13 @@ public final class KafkaErrors {
 
     /** For a batch that was refused. A producer sends it again if it was damaged on the way, and not if it is invalid. */
     public static short ofBatch(ItemError error, ByteBuffer batch) {
-        short code = of(error.getReason(), error.getOutcome());
+        short code = of(error);
         return code == INVALID_RECORD && new RecordBatch(batch).hasWrongChecksum() ? CORRUPT_MESSAGE : code;
     }
 
     /** Whether all producers send a batch again after this refusal. */
     public static boolean isTemporary(ItemError error) {
-        return switch (of(error.getReason(), error.getOutcome())) {
+        return switch (of(error)) {
             case UNKNOWN_TOPIC_OR_PARTITION,
                     NOT_LEADER_OR_FOLLOWER,
                     NOT_ENOUGH_REPLICAS,
@@ -198,6 +199,13 @@ public final class KafkaErrors {
                     KAFKA_STORAGE_ERROR -> true;
             default -> false;
         };
+    }
+
+    /** Producers would repeat a batch that exceeds the limit of a backlog until their time is up, and then report only a timeout. */
+    private static short of(ItemError error) {
+        return error.containsMetadata(Refusal.NEVER_FITS)
+                ? RECORD_LIST_TOO_LARGE
+                : of(error.getReason(), error.getOutcome());
     }
 
     /** A client repeats a write after the codes 19 and 20, and knows that it may have been stored after 20. */
