@@ -1,5 +1,13 @@
 package io.holdfast.chaos;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import com.rabbitmq.client.Return;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.Command;
 import static io.holdfast.chaos.AmqpClients.consume;
 import static io.holdfast.chaos.AmqpClients.next;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
@@ -111,6 +119,98 @@ class AmqpBacklogIT extends AmqpCluster {
         assertThat(client.deadLetters("lost", "declared").list())
                 .extracting(letter -> new String(letter.record().value(), UTF_8))
                 .containsExactly("rejected 0", "rejected 1", "rejected 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSendADeadLetterThatItsHistoryMakesLargerThanAMessageMayBe(boolean isLogged) throws Exception {
+        Channel channel = confirming(1);
+        String queue = "largest-" + isLogged;
+        channel.queueDeclare(queue + "-dead", true, false, false, null);
+        channel.queueDeclare(
+                queue,
+                isLogged,
+                !isLogged,
+                false,
+                Map.of("x-message-ttl", 0, "x-dead-letter-exchange", "", "x-dead-letter-routing-key", queue + "-dead"));
+        byte[] body = new byte[(1 << 20) - 50];
+
+        channel.basicPublish("", queue, null, body);
+        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+
+        assertThat(next(consume(channel, queue + "-dead", true)).getBody()).hasSameSizeAs(body);
+    }
+
+    @Test
+    void shouldKeepAnExpiredMessageThatIsTooLargeForTheQueueOfDeadLetters() throws Exception {
+        Channel channel = confirming(2);
+        declareWithDead(channel, "narrow", Map.of("x-message-ttl", 0));
+        client.topics().update("narrow-dead", config -> config.maxMessageBytes(1_000));
+
+        publish(channel, "narrow", List.of("x".repeat(100_000), "small"));
+
+        assertThat(death(next(consume(channel, "narrow-dead", true)))).isEqualTo("small expired");
+        RunningCluster.await(
+                "the dead letter",
+                PATIENCE,
+                () -> client.queueGroups().describe("narrow", "declared").partitions().stream()
+                        .allMatch(partition -> partition.error() == null && partition.floor() == 2));
+        assertThat(client.deadLetters("narrow", "declared").list())
+                .extracting(letter -> letter.record().value().length)
+                .containsExactly(100_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRouteADeadLetterByKeysThatNoConsumerSees(boolean isLogged) throws Exception {
+        Channel channel = confirming(3);
+        String queue = "blind-" + isLogged;
+        String hidden = channel.queueDeclare().getQueue();
+        channel.queueDeclare(queue, isLogged, !isLogged, false, Map.of("x-dead-letter-exchange", ""));
+        channel.queueBind(queue, "amq.direct", "to-" + queue);
+        AMQP.BasicProperties blind = new AMQP.BasicProperties.Builder()
+                .headers(Map.of("BCC", List.of(hidden)))
+                .build();
+        channel.basicPublish("amq.direct", "to-" + queue, blind, new byte[1]);
+
+        Delivery first = next(consume(channel, queue, false));
+        channel.basicReject(first.getEnvelope().getDeliveryTag(), false);
+
+        assertThat(first.getProperties().getHeaders()).isNullOrEmpty();
+        assertThat(next(consume(channel, hidden, true)).getProperties().getHeaders())
+                .containsKey("x-death")
+                .asString()
+                .doesNotContain(hidden);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReturnAMessageThatArrivesWhileItsEmptyQueueIsDeleted(boolean isLogged) throws Exception {
+        Connection deleter = channel(1).getConnection();
+        Channel publisher = confirming(2);
+        BlockingQueue<Return> returned = new LinkedBlockingQueue<>();
+        publisher.addReturnListener(returned::add);
+        for (int round = 0; round < 30; round++) {
+            Channel channel = deleter.createChannel();
+            String queue = "raced-" + isLogged + round;
+            channel.queueDeclare(queue, isLogged, false, !isLogged, null);
+            publish(publisher, queue, List.of("opens the way"));
+            channel.queuePurge(queue);
+
+            CompletableFuture<Command> deletion = channel.asyncCompletableRpc(
+                    new AMQP.Queue.Delete.Builder().queue(queue).ifEmpty().build());
+            channel.addShutdownListener(deletion::completeExceptionally);
+            LockSupport.parkNanos(round * 200_000L);
+            publisher.basicPublish("", queue, true, null, new byte[1]);
+            publisher.waitForConfirmsOrDie(PATIENCE.toMillis());
+
+            if (deletion.handle((ok, notEmpty) -> notEmpty == null).join()) {
+                assertThat(returned.poll()).as("the return in round " + round).isNotNull();
+            } else {
+                assertThat(deleter.createChannel().queueDelete(queue).getMessageCount())
+                        .isOne();
+            }
+        }
     }
 
     @Test

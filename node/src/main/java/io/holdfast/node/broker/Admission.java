@@ -58,12 +58,26 @@ final class Admission {
         return parts.topology().findExchange(namespace, message.exchange()).thenCompose(exchange -> {
             checkOpen(exchange);
             Route route = route(message, keys);
-            RecentMetadata metadata = parts.router().recentMetadata();
-            if (route.queues().isEmpty() && route.delayed().isEmpty() && inboxes.isEmpty() && !metadata.isRecent()) {
-                return metadata.ensure().thenApply(ok -> copies(message, route(message, keys), inboxes));
-            }
-            return CompletableFuture.completedFuture(copies(message, route, inboxes));
+            CompletableFuture<Void> refreshed =
+                    route.queues().isEmpty() && route.delayed().isEmpty() && inboxes.isEmpty()
+                            ? refreshForUnrouted(message, route)
+                            : null;
+            return refreshed == null
+                    ? CompletableFuture.completedFuture(copies(message, route, inboxes))
+                    : refreshed.thenApply(ok -> copies(message, route(message, keys), inboxes));
         });
+    }
+
+    /**
+     * Null if this node may say that the message has no queue. That is usual for an exchange, so recent metadata are enough. A message for
+     * a queue by name, such as a reply, gets the current ones. Subjects need no majority.
+     */
+    private @Nullable CompletableFuture<Void> refreshForUnrouted(Message message, Route route) {
+        RecentMetadata metadata = parts.router().recentMetadata();
+        if (route.reachesSubjects()) {
+            return metadata.isRecent() ? null : metadata.ensure();
+        }
+        return metadata.isProven() && !message.exchange().isEmpty() ? null : metadata.prove();
     }
 
     private List<String> withoutInboxes(List<String> keys, List<Subject> inboxes) {

@@ -70,7 +70,22 @@ final class Copies {
 
     /** @throws Refusal if the message is invalid */
     Made make(Message published, Route route) {
-        Message message = RoutingKeys.withoutHidden(published);
+        Message shown = RoutingKeys.withoutHidden(published);
+        if (shown.headers().size() == published.headers().size()) {
+            return copy(published, route);
+        }
+        Made made = copy(shown, route.only(queue -> !routesAgain(queue)));
+        made.copies.addAll(copy(published, route.only(Copies::routesAgain)).copies);
+        return made;
+    }
+
+    /** Whether its dead letters keep their routing keys. Only such a queue stores the hidden ones, since other protocols can read them. */
+    private static boolean routesAgain(DeclaredQueue queue) {
+        QueueSettings settings = QueueSettings.of(queue.getDeclaration());
+        return settings.deadLetterExchange() != null && settings.deadLetterRoutingKey() == null;
+    }
+
+    private Made copy(Message message, Route route) {
         long nowMs = System.currentTimeMillis();
         Made made = new Made(RecordConversion.toLog(MessageRecords.toRecord(message), nowMs), new ArrayList<>());
         add(made.copies, route.queues(), message, made.record, null, Duration.ZERO);

@@ -43,6 +43,7 @@ final class Deaths {
         }
         if (routingKey != null) {
             headers.remove(RoutingKeys.CC);
+            headers.remove(RoutingKeys.BCC);
         }
         return new Message(
                 exchange,
@@ -61,7 +62,7 @@ final class Deaths {
         death.put("exchange", TypedValues.of(message.exchange()));
         death.put(
                 "routing-keys",
-                TypedValues.of(keys(message).stream().map(TypedValues::of).toList()));
+                TypedValues.of(keys(RoutingKeys.withoutHidden(message)).stream().map(TypedValues::of).toList()));
         String expiration = message.properties().text(MessageProperty.EXPIRATION);
         if (expiration != null) {
             death.put("original-expiration", TypedValues.of(expiration));

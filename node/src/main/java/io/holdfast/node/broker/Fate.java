@@ -11,8 +11,10 @@ enum Fate {
     /** Its queue was deleted meanwhile, or it had no subscriber. */
     GONE(Published.UNROUTED),
     STORED(Published.STORED),
-    /** Its queue is full, or does not take such a message. */
+    /** Its queue is full. */
     REFUSED(Published.NOT_STORED),
+    /** Its queue does not take such a message. */
+    UNFIT(Published.NOT_STORED),
     /** Its queue did not answer in time, and may have it. */
     FAILED(Published.NOT_STORED);
 
@@ -28,10 +30,10 @@ enum Fate {
         }
         return switch (result.getError().getReason()) {
             case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED -> GONE;
-            case ERROR_REASON_TOPIC_FULL,
-                    ERROR_REASON_INVALID_REQUEST,
+            case ERROR_REASON_TOPIC_FULL -> REFUSED;
+            case ERROR_REASON_INVALID_REQUEST,
                     ERROR_REASON_INVALID_BATCH,
-                    ERROR_REASON_RECORD_TOO_LARGE -> REFUSED;
+                    ERROR_REASON_RECORD_TOO_LARGE -> UNFIT;
             default -> FAILED;
         };
     }
@@ -46,7 +48,7 @@ enum Fate {
 
     /** @throws Refusal if a queue that exists may not have its copy. Others can have theirs */
     void checkNotLost() {
-        if (this == REFUSED) {
+        if (this == REFUSED || this == UNFIT) {
             throw Refusal.of(
                             ErrorReason.ERROR_REASON_TOPIC_FULL,
                             "try again later: a queue is full, or does not take such a message")

@@ -1,5 +1,6 @@
 package io.holdfast.node.broker;
 
+import io.holdfast.node.exchange.route.RoutingKeys;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.Message;
@@ -53,7 +54,7 @@ final class HeldMessages {
 
         @Override
         public Message message() {
-            return inQueue.message();
+            return RoutingKeys.withoutHidden(inQueue.message());
         }
 
         @Override

@@ -75,7 +75,7 @@ final class SubjectTap implements LiveTap {
         try {
             send(message(live), route, live.home());
         } catch (Refusal invalid) {
-            count(Fate.REFUSED);
+            count(Fate.UNFIT);
         }
         if (sender instanceof PausableSender pausable && courier.pause() != null) {
             pausable.pause(PAUSE_MS);

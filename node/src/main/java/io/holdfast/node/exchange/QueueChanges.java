@@ -179,7 +179,7 @@ final class QueueChanges {
                 });
     }
 
-    /** Returns the number of messages that were ready. One that arrives after the count is deleted too, whatever {@code ifEmpty} says. */
+    /** Returns the number of messages that were ready. */
     CompletableFuture<Long> delete(
             RequestContext context, String namespace, String name, Conditions conditions, long connection) {
         return find(context, "DeleteQueue", ACTION_DELETE, namespace, name, connection)
@@ -207,15 +207,25 @@ final class QueueChanges {
             if (conditions.ifUnused && counts.getConsumers() > 0) {
                 throw inUse(queue, "cancel its consumers first: ", " is in use", "consumers");
             }
-            if (conditions.ifEmpty && counts.getReady() > 0) {
-                throw inUse(queue, "consume or purge its messages first: ", " is not empty", "messages");
-            }
-            return changes.run(
+            return (conditions.ifEmpty ? closeEmpty(context, queue, counts) : CompletableFuture.<Void>completedFuture(null))
+                    .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)
                                     ? Step.change(QueueRemoval.command(List.of(queue)))
-                                    : Step.unchanged())
+                                    : Step.unchanged()))
                     .thenApply(isChanged -> counts.getReady());
+        });
+    }
+
+    /** A queue that the count already rules out is not disturbed. */
+    private CompletableFuture<Void> closeEmpty(RequestContext context, DeclaredQueue queue, QueueCounts counts) {
+        CompletableFuture<Boolean> closed = counts.getReady() > 0
+                ? CompletableFuture.completedFuture(false)
+                : reader(queue).closeIfEmpty(context, queue);
+        return closed.thenAccept(isClosed -> {
+            if (!isClosed) {
+                throw inUse(queue, "consume or purge its messages first: ", " is not empty", "messages");
+            }
         });
     }
 

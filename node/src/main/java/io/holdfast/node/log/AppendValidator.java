@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.node.request.Principal;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -38,6 +39,7 @@ public final class AppendValidator {
     private final BatchCheck check;
     private final NodeMetrics metrics;
     private final BooleanSupplier diskFull;
+    private final ClosingPartitions closing;
     private volatile boolean draining;
 
     public AppendValidator(ClusterState state, Limits limits, NodeMetrics metrics, BooleanSupplier diskFull) {
@@ -46,11 +48,16 @@ public final class AppendValidator {
         this.check = new BatchCheck(limits);
         this.metrics = metrics;
         this.diskFull = diskFull;
+        this.closing = new ClosingPartitions(state);
     }
 
     /** Refuses new writes from now on, so that clients send them to other nodes. */
     public void drain() {
         draining = true;
+    }
+
+    public ClosingPartitions closing() {
+        return closing;
     }
 
     public Limits limits() {
@@ -120,7 +127,7 @@ public final class AppendValidator {
                 metrics.refused(Errors.refusal(failure).reason());
             }
         });
-        return result;
+        return result.thenCompose(stored -> closing.confirm(group, stored));
     }
 
     private static int sum(List<RecordBatch> parts, ToIntFunction<RecordBatch> amount) {
@@ -196,11 +203,11 @@ public final class AppendValidator {
     }
 
     /** Validates a batch from a client for a partition that this node leads. Returns the batch itself, or its parts. */
-    List<RecordBatch> accept(GroupId group, RecordBatch batch) {
+    List<RecordBatch> accept(GroupId group, Principal sender, RecordBatch batch) {
         try {
             leader(group); // checked first, because it costs less
             MetadataImage image = state.image();
-            List<RecordBatch> parts = check.accept(image, group, batch);
+            List<RecordBatch> parts = check.accept(image, group, sender, batch);
             SubjectRules.check(image, group, parts);
             return parts;
         } catch (Refusal e) {
@@ -210,8 +217,8 @@ public final class AppendValidator {
     }
 
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */
-    void checkRecordSize(GroupId group, long bytes) {
-        check.checkRecord(state.image(), group, bytes);
+    void checkRecordSize(GroupId group, Principal sender, long bytes) {
+        check.checkRecord(state.image(), group, sender, bytes);
     }
 
     private BatchAppend.@Nullable Sequence checkSequence(RecordBatch batch, @Nullable Sequence sequence) {

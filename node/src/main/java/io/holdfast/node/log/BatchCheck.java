@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.node.request.Principal;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -33,14 +34,14 @@ final class BatchCheck {
      *
      * @return the batch itself, or its parts
      */
-    List<RecordBatch> accept(MetadataImage image, GroupId group, RecordBatch batch) {
+    List<RecordBatch> accept(MetadataImage image, GroupId group, Principal sender, RecordBatch batch) {
         checkSize(batch);
         if (batch.isTransactional()) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_INVALID_BATCH,
                     "send the batch in a transaction, or clear its attribute: it is marked as transactional");
         }
-        MessageLimits topic = limitsOf(image, group);
+        MessageLimits topic = limitsOf(image, group, sender);
         if (batch.sizeInBytes() > topic.batchBytes()) {
             throw tooLarge("send smaller batches, or raise the topic's maximum message size: this one has "
                     + batch.sizeInBytes() + " bytes, the limit is " + topic.batchBytes());
@@ -63,9 +64,9 @@ final class BatchCheck {
         }
     }
 
-    private MessageLimits limitsOf(MetadataImage image, GroupId group) {
+    private MessageLimits limitsOf(MetadataImage image, GroupId group, Principal sender) {
         TopicRow topic = image.topic(group.topicId());
-        return MessageLimits.of(topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig(), limits);
+        return MessageLimits.of(topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig(), limits).forSender(sender, limits);
     }
 
     private BatchSplit split(RecordBatch batch) throws InvalidBatchException {
@@ -89,8 +90,8 @@ final class BatchCheck {
     }
 
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */
-    void checkRecord(MetadataImage image, GroupId group, long bytes) {
-        checkRecord(limitsOf(image, group), bytes);
+    void checkRecord(MetadataImage image, GroupId group, Principal sender, long bytes) {
+        checkRecord(limitsOf(image, group, sender), bytes);
     }
 
     private static void checkRecord(MessageLimits topic, long bytes) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.node.request.Principal;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
@@ -89,14 +90,14 @@ final class BatchPublisher {
      * @param scheduled whether each record has a header with the time at which it is due
      */
     CompletableFuture<Taken> take(
-            GroupId group, ByteBuffer bytes, @Nullable Sequence sequence, Terms terms, boolean scheduled) {
+            Principal sender, GroupId group, ByteBuffer bytes, @Nullable Sequence sequence, Terms terms, boolean scheduled) {
         Long expectedOffset = terms.expectedOffset();
         if (scheduled && expectedOffset != null) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
         RecordBatch sent =
                 terms.transaction() == null ? new RecordBatch(bytes) : new RecordBatch(bytes).withoutTransactional();
-        List<RecordBatch> accepted = appends.accept(group, sent);
+        List<RecordBatch> accepted = appends.accept(group, sender, sent);
         TopicConfig topic = config(group);
         long nowMs = System.currentTimeMillis();
         List<RecordBatch> parts = TimestampRules.apply(topic, accepted, nowMs);

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.node.request.Principal;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.TopicConfig;
@@ -12,12 +13,25 @@ import io.holdfast.v1.TopicConfig;
  * @param batchBytes as it is sent, with its header
  */
 public record MessageLimits(int recordBytes, int batchBytes) {
+    private static final int GROWTH_BYTES_MAX = 64 << 10;
+
     public static MessageLimits of(TopicConfig topic, Limits node) {
         if (!topic.hasMaxMessageBytes()) {
             return new MessageLimits(node.recordBytesMax(), node.batchBytesMax());
         }
         int bytes = Math.min(topic.getMaxMessageBytes(), node.batchBytesMax());
         return new MessageLimits(bytes, bytes);
+    }
+
+    /**
+     * The limits for what this sender publishes. A node passes on messages that were checked when they came, and that may have got more
+     * headers since, such as the history of a dead letter.
+     */
+    MessageLimits forSender(Principal sender, Limits node) {
+        return sender.isNode()
+                ? new MessageLimits(
+                        recordBytes + GROWTH_BYTES_MAX, Math.min(batchBytes + GROWTH_BYTES_MAX, node.batchBytesMax()))
+                : this;
     }
 
     /** A size up to which the topic accepts every batch, however many records it has. */

@@ -203,7 +203,7 @@ final class RecordPublisher {
         long nowMs = System.currentTimeMillis();
         List<Record> records = request.getRecordsList();
         List<LogRecord> logRecords =
-                records.stream().map(record -> checked(group, record, nowMs)).toList();
+                records.stream().map(record -> checked(context, group, record, nowMs)).toList();
         if (terms.expectedOffset() != null && records.stream().anyMatch(Record::hasDeliverAt)) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
@@ -244,9 +244,9 @@ final class RecordPublisher {
         });
     }
 
-    private LogRecord checked(GroupId group, Record record, long nowMs) {
+    private LogRecord checked(RequestContext context, GroupId group, Record record, long nowMs) {
         LogRecord log = RecordConversion.toLog(record, nowMs);
-        appends.checkRecordSize(group, log.sizeInBytes());
+        appends.checkRecordSize(group, context.principal(), log.sizeInBytes());
         return log;
     }
 

@@ -45,7 +45,7 @@ final class TransactionalBatches {
             boolean scheduled) {
         if (transaction == null) {
             checkOutside(sequence);
-            return publisher.take(group, bytes, sequence, terms, scheduled);
+            return publisher.take(context.principal(), group, bytes, sequence, terms, scheduled);
         }
         appends.leader(group);
         checkInside(transaction, group, sequence, scheduled);
@@ -56,7 +56,7 @@ final class TransactionalBatches {
                 transaction,
                 group,
                 stamp ->
-                        publisher.take(group, bytes, sequence, terms.withUser(0).withTransaction(stamp), false));
+                        publisher.take(context.principal(), group, bytes, sequence, terms.withUser(0).withTransaction(stamp), false));
     }
 
     /** Such a batch could take the sequences of a transaction, or fence its producer. */

@@ -10,10 +10,19 @@ public interface DeadLetterRoute {
      * Notes the death in the headers of the message, and publishes it. Calls for one queue keep their order.
      *
      * @param routingKey replaces that of the message; null: it stays
-     * @return completes when all queues have stored it: false if there were none. After a failure, the caller tries again
+     * @return completes when all queues have answered. After a failure, the caller tries again
      */
-    CompletableFuture<Boolean> send(
+    CompletableFuture<Result> send(
             String namespace, String queue, String exchange, @Nullable String routingKey, Message message, Cause cause);
+
+    /** What became of a dead letter. */
+    enum Result {
+        STORED,
+        /** It has no queue, or one of its queues is full. */
+        UNWANTED,
+        /** One of its queues can never take it, for example because of its size. */
+        UNFIT
+    }
 
     /** Why a message has left its queue unprocessed. */
     enum Cause {

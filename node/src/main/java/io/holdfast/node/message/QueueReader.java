@@ -20,6 +20,12 @@ public interface QueueReader {
     /** @param isUse whether the call counts as a use of the queue, which delays its expiry */
     CompletableFuture<QueueCounts> counts(RequestContext context, DeclaredQueue queue, boolean isUse);
 
+    /**
+     * Prepares the deletion of a queue that has no ready messages: it confirms no further ones. Completes with false, and changes nothing, if
+     * it has some.
+     */
+    CompletableFuture<Boolean> closeIfEmpty(RequestContext context, DeclaredQueue queue);
+
     /** Removes the messages that no consumer holds, and returns their number. */
     CompletableFuture<Long> purge(RequestContext context, DeclaredQueue queue);
 }

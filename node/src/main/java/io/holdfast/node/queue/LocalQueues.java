@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import io.holdfast.node.log.ClosingPartitions;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -307,6 +308,10 @@ public final class LocalQueues {
 
     public PartitionReplica leader(GroupRow group, int partition) {
         return appends.leaderReplica(GroupId.ofPartition(group.getTopicId(), partition));
+    }
+
+    public ClosingPartitions closing() {
+        return appends.closing();
     }
 
     GroupRow group(long groupId) {

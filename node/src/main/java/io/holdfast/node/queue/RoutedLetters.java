@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.consensus.queue.DeadLetterSource;
 import io.holdfast.consensus.queue.DeadLetterSource.DeadLetter;
 import io.holdfast.internal.v1.DeathCause;
@@ -27,9 +28,9 @@ final class RoutedLetters {
 
     /** Completes with whether there were any letters. Fails if some must be sent again. */
     CompletableFuture<Boolean> send(DeadLetterSource source, GroupRow group, List<DeadLetter> letters) {
-        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+        List<CompletableFuture<Result>> answers = new ArrayList<>();
         for (DeadLetter letter : letters) {
-            CompletableFuture<Boolean> answer =
+            CompletableFuture<Result> answer =
                     CompletableFuture.completedFuture(letter).thenCompose(one -> send(group, one));
             answers.add(answer);
             if (answer.isCompletedExceptionally()) {
@@ -43,10 +44,10 @@ final class RoutedLetters {
                 .thenApply(ok -> !letters.isEmpty());
     }
 
-    private CompletableFuture<Boolean> send(GroupRow group, DeadLetter letter) {
+    private CompletableFuture<Result> send(GroupRow group, DeadLetter letter) {
         LogRecord content = letter.content();
         if (content == null || !group.getConfig().hasDeadLetterExchange()) {
-            return CompletableFuture.completedFuture(false);
+            return CompletableFuture.completedFuture(Result.UNWANTED);
         }
         DeadLetterExchange target = group.getConfig().getDeadLetterExchange();
         String queue = target.getQueue().isEmpty() ? group.getTopic() : target.getQueue();
@@ -73,12 +74,13 @@ final class RoutedLetters {
             DeadLetterSource source,
             GroupRow group,
             List<DeadLetter> letters,
-            List<CompletableFuture<Boolean>> answers) {
+            List<CompletableFuture<Result>> answers) {
         List<Long> kept = new ArrayList<>();
         int count = 0;
         for (; count < answers.size() && !answers.get(count).isCompletedExceptionally(); count++) {
             DeadLetter letter = letters.get(count);
-            if (!answers.get(count).join() && isKept(group, letter)) {
+            Result result = answers.get(count).join();
+            if (result == Result.UNFIT || (result == Result.UNWANTED && isKept(group, letter))) {
                 kept.add(letter.dead().getNumber());
             }
         }

@@ -14,16 +14,20 @@ public final class RecentMetadata {
     static final Duration AGE_MAX = Duration.ofSeconds(1);
     /** Live messages need no majority, so they must not wait for one again and again. */
     static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+    /** Together they outlast an election. */
+    private static final int ATTEMPTS_TO_PROVE = 3;
 
     private final Supplier<CompletableFuture<Void>> refresh;
     private final LongSupplier nanos;
     private final SharedCall<Void> refreshes = new SharedCall<>(this::refreshIfOld);
     private volatile long recentUntilNanos;
+    private volatile long provenUntilNanos;
 
     RecentMetadata(Supplier<CompletableFuture<Void>> refresh, LongSupplier nanos) {
         this.refresh = refresh;
         this.nanos = nanos;
         this.recentUntilNanos = nanos.getAsLong();
+        this.provenUntilNanos = recentUntilNanos;
     }
 
     /** Completes when the metadata are recent, or could not be refreshed. */
@@ -35,14 +39,34 @@ public final class RecentMetadata {
         return nanos.getAsLong() - recentUntilNanos < 0;
     }
 
-    private CompletableFuture<Void> refreshIfOld() {
-        if (isRecent()) {
-            return CompletableFuture.completedFuture(null);
+    /** Whether they are recent by a refresh that has succeeded. */
+    public boolean isProven() {
+        return nanos.getAsLong() - provenUntilNanos < 0;
+    }
+
+    /** Completes when the node knows all that was decided before the call. Otherwise it fails with UNAVAILABLE. */
+    public CompletableFuture<Void> prove() {
+        CompletableFuture<Void> proof = refreshNow();
+        for (int i = 1; i < ATTEMPTS_TO_PROVE; i++) {
+            proof = proof.exceptionallyCompose(failure -> refreshNow());
         }
-        long began = nanos.getAsLong();
-        return refresh.get()
-                .handle((ok, failure) ->
-                        failure == null ? began + AGE_MAX.toNanos() : nanos.getAsLong() + AFTER_FAILURE.toNanos())
-                .thenAccept(until -> recentUntilNanos = until);
+        return proof;
+    }
+
+    private CompletableFuture<Void> refreshIfOld() {
+        return isRecent()
+                ? CompletableFuture.completedFuture(null)
+                : refreshNow().exceptionally(failure -> {
+                    recentUntilNanos = nanos.getAsLong() + AFTER_FAILURE.toNanos();
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Void> refreshNow() {
+        long until = nanos.getAsLong() + AGE_MAX.toNanos();
+        return refresh.get().thenRun(() -> {
+            provenUntilNanos = until;
+            recentUntilNanos = until;
+        });
     }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.node.temporary;
 
+import java.util.concurrent.atomic.AtomicLong;
+import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.v1.QueueDeclaration;
@@ -17,6 +19,9 @@ final class DeadLetters {
     static final int ATTEMPTS_MAX = 5;
 
     private static final int IN_FLIGHT_MAX = 256;
+    /** The queues of a node share the memory for letters on their way. */
+    private static final long IN_FLIGHT_BYTES_MAX = 2 << 20;
+
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final QueueDeclaration queue;
@@ -25,6 +30,7 @@ final class DeadLetters {
     private final QueueSurroundings node;
     private final Queue<Letter> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicLong inFlightBytes = new AtomicLong();
     private final Pump pump = new Pump(this::sendWaiting);
 
     private record Letter(Entry entry, Cause cause, String exchange) {}
@@ -53,29 +59,32 @@ final class DeadLetters {
     }
 
     private void sendWaiting() {
-        while (inFlight.get() < IN_FLIGHT_MAX && !waiting.isEmpty()) {
+        while (inFlight.get() < IN_FLIGHT_MAX && inFlightBytes.get() < IN_FLIGHT_BYTES_MAX && !waiting.isEmpty()) {
+            Letter letter = waiting.remove();
             inFlight.incrementAndGet();
-            attempt(waiting.remove(), 1);
+            inFlightBytes.addAndGet(letter.entry.bytes);
+            attempt(letter, 1);
         }
     }
 
     private void attempt(Letter letter, int attempt) {
-        route(letter).whenComplete((isStored, failure) -> {
+        route(letter).whenComplete((result, failure) -> {
             if (failure != null && attempt < ATTEMPTS_MAX) {
                 long due = node.clock().now() + (FIRST_RETRY_NANOS << (attempt - 1));
                 node.clock().at(due, () -> attempt(letter, attempt + 1));
                 return;
             }
-            if (failure != null) {
+            if (failure != null || result == Result.UNFIT) {
                 node.metrics().lostDeadLetters.inc();
             }
             memory.giveBack(letter.entry.bytes);
             inFlight.decrementAndGet();
+            inFlightBytes.addAndGet(-letter.entry.bytes);
             send();
         });
     }
 
-    private CompletableFuture<Boolean> route(Letter letter) {
+    private CompletableFuture<Result> route(Letter letter) {
         try {
             return node.deadLetters()
                     .send(

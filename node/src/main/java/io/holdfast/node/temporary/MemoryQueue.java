@@ -57,7 +57,7 @@ final class MemoryQueue implements QueueAccess {
 
     private long drainedBy = Entry.NEVER;
 
-    /** @param whenAbandoned runs once if the queue ends by itself: it has lost its last consumer, or was not used */
+    /** @param whenAbandoned runs once if the queue ends by itself: it has lost its last consumer, was not used, or is closed as empty */
     MemoryQueue(QueueDeclaration declaration, QueueSurroundings node, Runnable whenAbandoned) {
         QueueSettings settings = QueueSettings.of(declaration);
         this.declaration = declaration;
@@ -129,6 +129,17 @@ final class MemoryQueue implements QueueAccess {
                     .setConsumers(takers.size())
                     .setUnusedFor(Durations.fromNanos(takers.size() > 0 ? 0 : now - usedAt))
                     .build());
+        });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> closeIfEmpty() {
+        return step(now -> {
+            boolean isEmpty = contents.ready() == 0;
+            if (isEmpty) {
+                abandon();
+            }
+            return CompletableFuture.completedFuture(isEmpty);
         });
     }
 

@@ -22,5 +22,8 @@ interface QueueAccess {
 
     CompletableFuture<QueueCounts> counts(boolean isUse);
 
+    /** Ends the queue, unless it has ready messages. */
+    CompletableFuture<Boolean> closeIfEmpty();
+
     CompletableFuture<Long> purge();
 }

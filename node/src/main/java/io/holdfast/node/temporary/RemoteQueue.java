@@ -66,6 +66,11 @@ final class RemoteQueue implements QueueAccess {
     }
 
     @Override
+    public CompletableFuture<Boolean> closeIfEmpty() {
+        return link.ask(call().setCloseIfEmpty(true)).thenApply(TemporaryEvent::getClosed);
+    }
+
+    @Override
     public CompletableFuture<Long> purge() {
         return link.ask(call().setPurge(true)).thenApply(TemporaryEvent::getPurged);
     }

@@ -129,6 +129,11 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Boolean> closeIfEmpty(RequestContext context, DeclaredQueue queue) {
+        return on(queue, QueueAccess::closeIfEmpty);
+    }
+
+    @Override
     public CompletableFuture<Long> purge(RequestContext context, DeclaredQueue queue) {
         return on(queue, QueueAccess::purge);
     }

@@ -31,6 +31,9 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     final List<String> deadLetters = new ArrayList<>();
 
     boolean isFailing;
+    /** What becomes of dead letters. */
+    CompletableFuture<Result> stored = CompletableFuture.completedFuture(Result.STORED);
+
     long index;
     CompletableFuture<Void> reached = new CompletableFuture<>();
 
@@ -121,12 +124,12 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     }
 
     @Override
-    public CompletableFuture<Boolean> send(
+    public CompletableFuture<Result> send(
             String namespace, String queue, String exchange, @Nullable String key, Message message, Cause cause) {
         if (isFailing) {
             return CompletableFuture.failedFuture(Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "no leader"));
         }
         deadLetters.add(message.body().toStringUtf8() + " " + cause);
-        return CompletableFuture.completedFuture(true);
+        return stored;
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.node.temporary;
 
+import io.holdfast.node.message.DeadLetterRoute.Result;
 import static io.holdfast.node.temporary.FakeNode.declaration;
 import static io.holdfast.node.temporary.FakeNode.message;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -176,6 +177,20 @@ class MemoryQueueTest {
 
         assertThat(node.deadLetters).containsExactly("kept MAXLEN");
         assertThat(node.metric("lost.dead.letters")).isEqualTo(1);
+        assertThat(node.metric("bytes")).isZero();
+    }
+
+    /** The queues of a node share the memory for dead letters on their way. */
+    @Test
+    void shouldSendFewLargeDeadLettersAtATime() {
+        MemoryQueue queue = node.queue("work", Map.of("x-dead-letter-exchange", "d", "x-max-length", 0));
+        node.stored = new CompletableFuture<>();
+
+        add(queue, Collections.nCopies(30, LARGE).toArray(String[]::new));
+        assertThat(node.deadLetters.size()).isEqualTo(21);
+        node.stored.complete(Result.STORED);
+
+        assertThat(node.deadLetters.size()).isEqualTo(30);
         assertThat(node.metric("bytes")).isZero();
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.node.exchange.route;
 import io.holdfast.v1.DeclaredQueue;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Where a message goes. Each queue occurs once.
@@ -12,4 +13,12 @@ import java.util.List;
  */
 public record Route(Collection<DeclaredQueue> queues, Collection<DeclaredQueue> delayed, boolean reachesSubjects) {
     static final Route NOWHERE = new Route(List.of(), List.of(), false);
+
+    /** The way to some of the queues, and not to subjects. */
+    public Route only(Predicate<DeclaredQueue> which) {
+        return new Route(
+                queues.stream().filter(which).toList(),
+                delayed.stream().filter(which).toList(),
+                false);
+    }
 }

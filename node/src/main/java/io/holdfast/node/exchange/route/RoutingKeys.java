@@ -1,5 +1,6 @@
 package io.holdfast.node.exchange.route;
 
+import io.holdfast.node.message.TypedValues;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.Message;
 import io.holdfast.v1.TypedValue;
@@ -15,7 +16,7 @@ public final class RoutingKeys {
     public static final String CC = "CC";
     public static final int KEY_BYTES_MAX = 255;
 
-    private static final String BCC = "BCC";
+    public static final String BCC = "BCC";
     private static final int KEYS_MAX = 1000;
 
     private RoutingKeys() {}
@@ -58,9 +59,9 @@ public final class RoutingKeys {
         }
     }
 
-    /** The message as its queues get it. */
+    /** The message as its consumers get it. */
     public static Message withoutHidden(Message message) {
-        if (!message.headers().containsKey(BCC)) {
+        if (!message.headers().getOrDefault(BCC, TypedValues.NULL).hasList()) {
             return message;
         }
         Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());

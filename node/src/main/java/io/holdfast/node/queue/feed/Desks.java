@@ -93,10 +93,25 @@ final class Desks {
     }
 
     CompletableFuture<CountQueueResponse> count(CountQueueRequest request) {
-        return desk(request.getGroupId(), request.getPartition())
-                .counts(request.getIsUse())
-                .thenApply(counts ->
-                        CountQueueResponse.newBuilder().setCounts(counts).build());
+        Desk desk = desk(request.getGroupId(), request.getPartition());
+        return (request.getClosesIfEmpty() ? countAndClose(desk) : desk.counts(request.getIsUse()))
+.thenApply(counts -> CountQueueResponse.newBuilder().setCounts(counts).build());
+    }
+
+    private CompletableFuture<QueueCounts> countAndClose(Desk desk) {
+        PartitionReplica replica = desk.replica();
+        Runnable reopen = queues.closing().hold(replica.group().group());
+        long stable = replica.stableOffset();
+        long undecided = replica.highWatermark() - stable;
+        return desk.counts(false)
+                .thenApply(counts -> counts.toBuilder()
+                        .setReady(counts.getReady() + undecided)
+                        .build())
+                .whenComplete((counts, failure) -> {
+                    if (failure != null || counts.getReady() > 0) {
+                        reopen.run();
+                    }
+                });
     }
 
     private Desk deskFor(String member, long groupId, int partition) {

@@ -112,6 +112,19 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                         .build());
     }
 
+    /** A topic that outlives the queue keeps its records, and stays open. */
+    @Override
+    public CompletableFuture<Boolean> closeIfEmpty(RequestContext context, DeclaredQueue queue) {
+        return inEachPartition(
+                        queue,
+                        (groupId, partition) -> leaders.count(CountQueueRequest.newBuilder()
+                                .setGroupId(groupId)
+                                .setPartition(partition)
+                                .setClosesIfEmpty(queue.getLogged().getOwnsTopic())
+                                .build()))
+                .thenApply(parts -> parts.stream().allMatch(counts -> counts.getReady() == 0));
+    }
+
     @Override
     public CompletableFuture<Long> purge(RequestContext context, DeclaredQueue queue) {
         QueuePurge purge = QueuePurge.newBuilder()
