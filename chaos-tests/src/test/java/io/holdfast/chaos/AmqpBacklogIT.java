@@ -1,13 +1,5 @@
 package io.holdfast.chaos;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import com.rabbitmq.client.Return;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.Command;
 import static io.holdfast.chaos.AmqpClients.consume;
 import static io.holdfast.chaos.AmqpClients.next;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
@@ -16,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Command;
+import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
+import com.rabbitmq.client.Return;
 import io.holdfast.client.Topic;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Time to live, length limits, dead-letter exchanges and priorities of durable queues, with RabbitMQ's Java client. */
 @Tag("slow")

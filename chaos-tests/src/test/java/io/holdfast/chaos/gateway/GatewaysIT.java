@@ -9,6 +9,7 @@ import com.google.common.net.HostAndPort;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultSaslConfig;
+import com.rabbitmq.client.Delivery;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.NatsClients;
@@ -616,6 +617,40 @@ class GatewaysIT {
                         fresh.close();
                     }
                 }
+            }
+
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LEAST.multipliedBy(4));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"consume logged", "consume temporary", "get logged", "get temporary"})
+    void shouldDelayMessagesOfQueuesAfterTheConsumeRate(String way) throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        Login login = newUser(scene);
+        client.security()
+                .grant(List.of(
+                        new Permission(login.user(), Action.CREATE, ResourceType.TOPIC, scene.name),
+                        new Permission(login.user(), Action.CONSUME, ResourceType.GROUP, "declared")));
+        client.security().grant(publishAndConsume(login, ResourceType.TOPIC, scene.name));
+        client.security().updateUser(login.user(), user -> user.consumeBytesPerSecond(BYTES_PER_SECOND));
+        try (AmqpClients amqp = new AmqpClients()) {
+            Channel channel = channel(amqp, login, login.user(), Login.PASSWORD);
+            boolean isLogged = way.endsWith("logged");
+            channel.queueDeclare(scene.name, isLogged, !isLogged, false, null);
+            channel.confirmSelect();
+            BlockingQueue<Delivery> deliveries =
+                    way.startsWith("consume") ? AmqpClients.consume(channel, scene.name, true) : null;
+            long began = System.nanoTime();
+
+            // A consumer gets each batch at once, and waits afterwards for those before it.
+            for (String text : List.of(LARGE.repeat(2), "second", "third")) {
+                channel.basicPublish("", scene.name, null, text.getBytes(UTF_8));
+                channel.waitForConfirmsOrDie(RunningCluster.PATIENCE.toMillis());
+                byte[] body = deliveries == null
+                        ? channel.basicGet(scene.name, true).getBody()
+                        : AmqpClients.next(deliveries).getBody();
+                assertThat(body).hasSize(text.length());
             }
 
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LEAST.multipliedBy(4));

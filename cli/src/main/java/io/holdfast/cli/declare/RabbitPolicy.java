@@ -1,15 +1,15 @@
 package io.holdfast.cli.declare;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import io.holdfast.text.WatchedText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.text.WatchedText;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;

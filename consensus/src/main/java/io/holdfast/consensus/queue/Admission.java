@@ -1,14 +1,14 @@
 package io.holdfast.consensus.queue;
 
-import io.holdfast.v1.WriteOutcome;
-import java.util.Map;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

@@ -1,20 +1,20 @@
 package io.holdfast.node.broker;
 
-import io.holdfast.node.router.RecentMetadata;
-import io.holdfast.node.request.Errors;
-import java.util.concurrent.Executor;
-import java.util.Map;
-import java.util.HashMap;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.Message;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.router.RecentMetadata;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -62,7 +62,9 @@ final class Deaths {
         death.put("exchange", TypedValues.of(message.exchange()));
         death.put(
                 "routing-keys",
-                TypedValues.of(keys(RoutingKeys.withoutHidden(message)).stream().map(TypedValues::of).toList()));
+                TypedValues.of(keys(RoutingKeys.withoutHidden(message)).stream()
+                        .map(TypedValues::of)
+                        .toList()));
         String expiration = message.properties().text(MessageProperty.EXPIRATION);
         if (expiration != null) {
             death.put("original-expiration", TypedValues.of(expiration));

@@ -31,9 +31,7 @@ enum Fate {
         return switch (result.getError().getReason()) {
             case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED -> GONE;
             case ERROR_REASON_TOPIC_FULL -> REFUSED;
-            case ERROR_REASON_INVALID_REQUEST,
-                    ERROR_REASON_INVALID_BATCH,
-                    ERROR_REASON_RECORD_TOO_LARGE -> UNFIT;
+            case ERROR_REASON_INVALID_REQUEST, ERROR_REASON_INVALID_BATCH, ERROR_REASON_RECORD_TOO_LARGE -> UNFIT;
             default -> FAILED;
         };
     }

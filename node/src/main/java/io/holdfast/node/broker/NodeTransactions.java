@@ -1,6 +1,5 @@
 package io.holdfast.node.broker;
 
-import io.holdfast.v1.ErrorReason;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
@@ -11,6 +10,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.router.Router;
 import io.holdfast.v1.AbortTransactionRequest;
 import io.holdfast.v1.CommitTransactionRequest;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.OpenTransactionalIdRequest;
 import io.holdfast.v1.OpenTransactionalIdResponse;
 import io.holdfast.v1.TransactionRef;

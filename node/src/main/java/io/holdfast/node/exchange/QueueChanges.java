@@ -207,7 +207,9 @@ final class QueueChanges {
             if (conditions.ifUnused && counts.getConsumers() > 0) {
                 throw inUse(queue, "cancel its consumers first: ", " is in use", "consumers");
             }
-            return (conditions.ifEmpty ? closeEmpty(context, queue, counts) : CompletableFuture.<Void>completedFuture(null))
+            return (conditions.ifEmpty
+                            ? closeEmpty(context, queue, counts)
+                            : CompletableFuture.<Void>completedFuture(null))
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)

@@ -1,6 +1,5 @@
 package io.holdfast.node.log;
 
-import io.holdfast.node.request.Principal;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -15,6 +14,7 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.node.request.Principal;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.ErrorReason;

@@ -1,12 +1,12 @@
 package io.holdfast.node.log;
 
-import io.holdfast.node.request.Principal;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.request.Principal;
 import io.holdfast.record.BatchSplit;
 import io.holdfast.record.BatchTooLargeException;
 import io.holdfast.record.InvalidBatchException;
@@ -66,7 +66,8 @@ final class BatchCheck {
 
     private MessageLimits limitsOf(MetadataImage image, GroupId group, Principal sender) {
         TopicRow topic = image.topic(group.topicId());
-        return MessageLimits.of(topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig(), limits).forSender(sender, limits);
+        return MessageLimits.of(topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig(), limits)
+                .forSender(sender, limits);
     }
 
     private BatchSplit split(RecordBatch batch) throws InvalidBatchException {

@@ -1,6 +1,5 @@
 package io.holdfast.node.log;
 
-import io.holdfast.node.request.Principal;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
@@ -14,6 +13,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
+import io.holdfast.node.request.Principal;
 import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
@@ -90,7 +90,12 @@ final class BatchPublisher {
      * @param scheduled whether each record has a header with the time at which it is due
      */
     CompletableFuture<Taken> take(
-            Principal sender, GroupId group, ByteBuffer bytes, @Nullable Sequence sequence, Terms terms, boolean scheduled) {
+            Principal sender,
+            GroupId group,
+            ByteBuffer bytes,
+            @Nullable Sequence sequence,
+            Terms terms,
+            boolean scheduled) {
         Long expectedOffset = terms.expectedOffset();
         if (scheduled && expectedOffset != null) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");

@@ -1,7 +1,7 @@
 package io.holdfast.node.log;
 
-import io.holdfast.node.request.Principal;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.request.Principal;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.TopicConfig;
 

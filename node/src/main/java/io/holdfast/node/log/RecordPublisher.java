@@ -202,8 +202,9 @@ final class RecordPublisher {
                 .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
         long nowMs = System.currentTimeMillis();
         List<Record> records = request.getRecordsList();
-        List<LogRecord> logRecords =
-                records.stream().map(record -> checked(context, group, record, nowMs)).toList();
+        List<LogRecord> logRecords = records.stream()
+                .map(record -> checked(context, group, record, nowMs))
+                .toList();
         if (terms.expectedOffset() != null && records.stream().anyMatch(Record::hasDeliverAt)) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }

@@ -55,8 +55,13 @@ final class TransactionalBatches {
                 "Publish",
                 transaction,
                 group,
-                stamp ->
-                        publisher.take(context.principal(), group, bytes, sequence, terms.withUser(0).withTransaction(stamp), false));
+                stamp -> publisher.take(
+                        context.principal(),
+                        group,
+                        bytes,
+                        sequence,
+                        terms.withUser(0).withTransaction(stamp),
+                        false));
     }
 
     /** Such a batch could take the sequences of a transaction, or fence its producer. */

@@ -1,6 +1,5 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.node.log.ClosingPartitions;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -20,6 +19,7 @@ import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.internal.v1.SettlePartitionRequest;
 import io.holdfast.node.log.AppendValidator;
+import io.holdfast.node.log.ClosingPartitions;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;

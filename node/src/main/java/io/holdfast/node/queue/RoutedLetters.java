@@ -1,6 +1,5 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.consensus.queue.DeadLetterSource;
 import io.holdfast.consensus.queue.DeadLetterSource.DeadLetter;
 import io.holdfast.internal.v1.DeathCause;
@@ -8,6 +7,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
+import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.record.LogRecord;
 import io.holdfast.v1.DeadLetterExchange;

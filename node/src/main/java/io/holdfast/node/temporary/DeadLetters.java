@@ -1,8 +1,7 @@
 package io.holdfast.node.temporary;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
+import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.v1.QueueDeclaration;
 import java.util.Queue;
@@ -10,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Takes the dead letters of one temporary queue to its exchange in their order, or drops them if it has none. They count as memory of the

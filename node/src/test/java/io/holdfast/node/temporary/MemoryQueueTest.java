@@ -1,6 +1,5 @@
 package io.holdfast.node.temporary;
 
-import io.holdfast.node.message.DeadLetterRoute.Result;
 import static io.holdfast.node.temporary.FakeNode.declaration;
 import static io.holdfast.node.temporary.FakeNode.message;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.TemporaryLimits;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
+import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageReceiver;

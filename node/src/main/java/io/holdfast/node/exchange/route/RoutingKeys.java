@@ -1,8 +1,8 @@
 package io.holdfast.node.exchange.route;
 
-import io.holdfast.node.message.TypedValues;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.Message;
+import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

@@ -95,7 +95,8 @@ final class Desks {
     CompletableFuture<CountQueueResponse> count(CountQueueRequest request) {
         Desk desk = desk(request.getGroupId(), request.getPartition());
         return (request.getClosesIfEmpty() ? countAndClose(desk) : desk.counts(request.getIsUse()))
-.thenApply(counts -> CountQueueResponse.newBuilder().setCounts(counts).build());
+                .thenApply(counts ->
+                        CountQueueResponse.newBuilder().setCounts(counts).build());
     }
 
     private CompletableFuture<QueueCounts> countAndClose(Desk desk) {

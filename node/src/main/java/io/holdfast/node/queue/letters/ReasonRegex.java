@@ -1,7 +1,7 @@
 package io.holdfast.node.queue.letters;
 
-import io.holdfast.text.WatchedText;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.text.WatchedText;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
