@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.host;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.ratis.RatisIds;
@@ -10,6 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -37,6 +42,8 @@ import org.slf4j.LoggerFactory;
 final class RatisRequests {
     private static final Logger LOG = LoggerFactory.getLogger(RatisRequests.class);
     private static final long CHECKPOINT_TIMEOUT_MS = 30_000;
+    private static final int ANSWER_THREADS = 4;
+    private static final Executor ANSWERS = answerThreads();
 
     private final RaftServer server;
     private final GroupId group;
@@ -50,6 +57,19 @@ final class RatisRequests {
         this.self = RatisIds.of(self);
         this.clientId = clientId;
         this.callIds = callIds;
+    }
+
+    /** They end when they are idle, so nobody has to stop them. */
+    private static Executor answerThreads() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                ANSWER_THREADS,
+                ANSWER_THREADS,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new ThreadFactoryBuilder().setNameFormat("raft-answer-%d").setDaemon(true).build());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Submits an entry or a read. */
@@ -132,9 +152,12 @@ final class RatisRequests {
                 clientId, self, RatisIds.of(group), callIds.incrementAndGet(), CHECKPOINT_TIMEOUT_MS, 1)));
     }
 
-    /** Converts a Ratis reply into success or an exception, because callers outside this module do not handle Ratis' replies. */
+    /**
+     * Converts a Ratis reply into success or an exception, because callers outside this module do not handle Ratis' replies. Completes on
+     * another thread: Ratis replies while it holds the group's lock, and a further request would wait for a thread that needs this lock.
+     */
     private static CompletableFuture<Void> done(CompletableFuture<RaftClientReply> reply) {
-        return reply.thenAccept(answer -> {
+        return reply.whenCompleteAsync((answer, failure) -> {}, ANSWERS).thenAccept(answer -> {
             if (!answer.isSuccess()) {
                 throw new CompletionException(String.valueOf(answer.getException()), answer.getException());
             }
