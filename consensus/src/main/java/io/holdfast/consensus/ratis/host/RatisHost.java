@@ -29,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -61,6 +63,8 @@ public final class RatisHost implements GroupHost, Closeable {
     private final Map<Long, Consumer<Channel>> otherProtocols = new ConcurrentHashMap<>();
     /** The groups whose messages the transport accepts. */
     private final Set<GroupId> accepted = ConcurrentHashMap.newKeySet();
+    /** Groups that open share it, and the host takes it alone to close: Ratis cannot close a group that is half open. */
+    private final ReadWriteLock opening = new ReentrantReadWriteLock();
 
     /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. */
     public RatisHost(Peer self, String bindHost, int bindPort, Path storage, RaftSettings settings) throws IOException {
@@ -179,6 +183,7 @@ public final class RatisHost implements GroupHost, Closeable {
         machines.put(group, new RatisMachine(machine));
         boolean format = !exists(group);
         RaftServer server = serverOf(RatisIds.of(group));
+        opening.readLock().lock();
         try {
             await(server.groupManagementAsync(GroupManagementRequest.newAdd(
                     clientId,
@@ -189,6 +194,8 @@ public final class RatisHost implements GroupHost, Closeable {
         } catch (IOException e) {
             machines.remove(group);
             throw e;
+        } finally {
+            opening.readLock().unlock();
         }
         return server.getDivision(RatisIds.of(group));
     }
@@ -230,11 +237,16 @@ public final class RatisHost implements GroupHost, Closeable {
 
     @Override
     public void close() throws IOException {
-        for (RaftServer server : servers) {
-            for (RaftGroupId group : server.getGroupIds()) {
-                LogEviction.end(server, group);
+        opening.writeLock().lock();
+        try {
+            for (RaftServer server : servers) {
+                for (RaftGroupId group : server.getGroupIds()) {
+                    LogEviction.end(server, group);
+                }
+                server.close();
             }
-            server.close();
+        } finally {
+            opening.writeLock().unlock();
         }
         transport.stop();
     }

@@ -67,7 +67,10 @@ final class RatisRequests {
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new ThreadFactoryBuilder().setNameFormat("raft-answer-%d").setDaemon(true).build());
+                new ThreadFactoryBuilder()
+                        .setNameFormat("raft-answer-%d")
+                        .setDaemon(true)
+                        .build());
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

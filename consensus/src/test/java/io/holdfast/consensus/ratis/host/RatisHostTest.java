@@ -1,5 +1,7 @@
 package io.holdfast.consensus.ratis.host;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,38 @@ class RatisHostTest {
                 RaftTrio.get(one);
             }
         }
+    }
+
+    @Test
+    void shouldCloseWhileAGroupOpens() throws Exception {
+        int port = RaftTrio.freePort();
+        List<Peer> peers = List.of(new Peer(1, "i", "127.0.0.1:" + port));
+        CountDownLatch opening = new CountDownLatch(2);
+        RatisHost host = new RatisHost(
+                peers.get(0), "127.0.0.1", port, folder, RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000));
+        host.start();
+        FutureTask<Void> open = new FutureTask<>(() -> {
+            host.closed(GroupId.ofPartition(1, 0), ClosedState.neverOpened(peers))
+                    .open(peers, new Waiting(opening));
+            return null;
+        });
+        new Thread(open).start();
+        RaftTrio.await(() -> opening.getCount() == 1);
+
+        FutureTask<Void> close = new FutureTask<>(() -> {
+            host.close();
+            return null;
+        });
+        Thread closer = new Thread(close);
+        closer.start();
+        RaftTrio.await(() -> closer.getState() != Thread.State.RUNNABLE);
+        opening.countDown();
+
+        close.get(SECONDS_MAX, TimeUnit.SECONDS);
+        RaftTrio.await(open::isDone);
+        assertThatThrownBy(() -> host.closed(GroupId.ofPartition(1, 1), ClosedState.neverOpened(peers))
+                        .open(peers, new Forgetful(null)))
+                .isInstanceOf(IOException.class);
     }
 
     /** Is open only when another one is being opened. */
