@@ -215,8 +215,9 @@ public final class Feed {
         }
     }
 
+    /** The count can include an accept that is collected already. It must return to 0, or later accepts would set no timer. */
     private void sendSettlings() {
-        if (!settlings.isEmpty()) {
+        if (waitingAccepts.get() > 0) {
             areSettlingsDue = true;
             proceed();
         }

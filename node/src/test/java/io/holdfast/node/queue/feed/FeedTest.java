@@ -130,6 +130,28 @@ class FeedTest {
     }
 
     @Test
+    void shouldSendALaterAcceptIfTheFeedHasCollectedOneWhileItWasSettled() {
+        Credit credit = new Credit(10);
+        TestConsumer consumer = new TestConsumer(feed, credit);
+        append(leader, 1);
+        credit.limit(1);
+        credit.available(() -> { // as another thread can, when the credit has woken the feed
+            credit.limit(10);
+            feed.synced();
+            steps.runAll();
+        });
+        consumer.settleAll(Verdict.ACCEPT);
+        steps.pass(Feed.ACCEPT_WAIT);
+        append(leader, 1);
+
+        consumer.settleAll(Verdict.ACCEPT);
+        steps.pass(Feed.ACCEPT_WAIT);
+        steps.runAll();
+
+        assertThat(leader.accepted).hasSize(2);
+    }
+
+    @Test
     void shouldSendAcceptsAtOnceIfTheyAreManyOrTheirConsumerLeaves() {
         TestConsumer consumer = new TestConsumer(feed);
         append(leader, Feed.ACCEPTS_WAITING_MAX);
