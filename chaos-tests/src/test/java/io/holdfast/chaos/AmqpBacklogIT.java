@@ -144,8 +144,12 @@ class AmqpBacklogIT extends AmqpCluster {
     @Test
     void shouldKeepAnExpiredMessageThatIsTooLargeForTheQueueOfDeadLetters() throws Exception {
         Channel channel = confirming(2);
-        declareWithDead(channel, "narrow", Map.of("x-message-ttl", 0));
+        channel.queueDeclare("narrow-dead", true, false, false, null);
         client.topics().update("narrow-dead", config -> config.maxMessageBytes(1_000));
+        declareWithDead(channel, "narrow", Map.of("x-message-ttl", 0));
+        for (int node = 1; node <= 3; node++) {
+            channel(node).queueDeclarePassive("narrow"); // so it knows the earlier limit too
+        }
 
         publish(channel, "narrow", List.of("x".repeat(100_000), "small"));
 

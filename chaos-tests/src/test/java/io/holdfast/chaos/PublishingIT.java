@@ -27,6 +27,7 @@ import io.nats.client.Connection;
 import io.nats.client.Subscription;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -333,6 +334,23 @@ class PublishingIT {
         assertThat(deliveries).isEmpty();
         assertThat(NatsClients.next(heard).getData()).asString(UTF_8).isEqualTo("amqp");
         assertThat(NatsClients.next(heard).getData()).asString(UTF_8).isEqualTo("nats");
+    }
+
+    @Test
+    void shouldKeepTheSizeLimitOfAQueueForSubjectsAndHiddenKeys() throws Exception {
+        Channel owner = channel(1);
+        String queue = logged(owner, "slim", Map.of("x-dead-letter-exchange", ""));
+        client.topics().update(queue, config -> config.maxMessageBytes(1_000));
+        owner.queueBind(queue, "amq.topic", "slender.*"); // so the node knows the earlier limit too
+        Connection subjects = nats.connect(cluster.natsAddress(1));
+
+        subjects.publish("slender.x", new byte[2_000]);
+        subjects.publish("slender.x", "fits".getBytes(UTF_8));
+
+        assertThat(text(next(consume(owner, queue, true)))).isEqualTo("fits");
+        BasicProperties hidden = headers(Map.of("BCC", Collections.nCopies(10, "k".repeat(200))));
+        assertThat(errorOf(() -> confirmed(owner, "", queue, hidden, "x")))
+                .contains("max_message_bytes of topic 'slim'");
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.exchange.route.RoutingKeys;
 import io.holdfast.node.live.LiveMessage;
-import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageRecords;
@@ -162,10 +161,15 @@ final class Admission {
             checkSize(bytes, limits.recordBytesMax(), null);
         }
         for (Copy copy : copies) {
-            if (copy instanceof Copy.Logged logged && logged.topic().getConfig().hasMaxMessageBytes()) {
-                int bytesMax =
-                        MessageLimits.of(logged.topic().getConfig(), limits).recordBytes();
-                checkSize(bytes, bytesMax, logged.topic().getName());
+            if (copy instanceof Copy.Logged logged) {
+                checkSize(
+                        logged.subject() == null
+                                ? logged.record().sizeInBytes()
+                                : bytes, // a queue may store hidden keys
+                        logged.bytesMax(limits),
+                        logged.topic().getConfig().hasMaxMessageBytes()
+                                ? logged.topic().getName()
+                                : null);
             } else {
                 checkSize(bytes, limits.recordBytesMax(), null);
             }

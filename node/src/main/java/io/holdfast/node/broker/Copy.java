@@ -1,7 +1,9 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.message.Message;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
@@ -25,7 +27,12 @@ sealed interface Copy {
             LogRecord record,
             @Nullable Record scheduled,
             @Nullable Runnable whenFull)
-            implements Copy {}
+            implements Copy {
+        /** The limit for a client's message. The leader allows a node more. */
+        int bytesMax(Limits limits) {
+            return MessageLimits.of(topic.getConfig(), limits).recordBytes();
+        }
+    }
 
     /** For a temporary queue. */
     record Temporary(DeclaredQueue queue, Message message, Duration delay) implements Copy {}

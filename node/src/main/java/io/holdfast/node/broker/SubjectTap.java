@@ -4,6 +4,7 @@ import com.google.common.base.Utf8;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.exchange.route.RoutingKeys;
 import io.holdfast.node.live.LiveMessage;
@@ -73,7 +74,7 @@ final class SubjectTap implements LiveTap {
             return false;
         }
         try {
-            send(message(live), route, live.home());
+            send(live, route);
         } catch (Refusal invalid) {
             count(Fate.UNFIT);
         }
@@ -97,16 +98,20 @@ final class SubjectTap implements LiveTap {
                 : message.withProperties(message.properties().with(MessageProperty.REPLY_TO, replyTo.toString()));
     }
 
-    /** @param home has the message already, and can be the topic of a queue */
-    private void send(Message message, Route route, @Nullable String home) {
+    /** The home has the message already, and can be the topic of a queue. */
+    private void send(LiveMessage live, Route route) {
+        Message message = message(live);
         List<Copy> copies = parts.copies().make(message, route).copies();
         copies.removeIf(copy ->
-                copy instanceof Copy.Logged logged && logged.topic().getName().equals(home));
+                copy instanceof Copy.Logged logged && logged.topic().getName().equals(live.home()));
+        Limits limits = parts.node().config().limits();
+        boolean isUnfit = copies.removeIf(
+                copy -> copy instanceof Copy.Logged logged && live.record().sizeInBytes() > logged.bytesMax(limits));
         long bytes = Allowance.bytes(message) * copies.size();
         if (memory.take(bytes)) {
             courier.sendAtOnce(copies).thenAccept(fate -> {
                 memory.giveBack(bytes);
-                count(fate);
+                count(isUnfit ? Fate.UNFIT : fate);
             });
         } else {
             count(Fate.FAILED);

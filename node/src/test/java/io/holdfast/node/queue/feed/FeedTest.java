@@ -135,11 +135,12 @@ class FeedTest {
         TestConsumer consumer = new TestConsumer(feed, credit);
         append(leader, 1);
         credit.limit(1);
-        credit.available(() -> { // as another thread can, when the credit has woken the feed
-            credit.limit(10);
-            feed.synced();
-            steps.runAll();
-        });
+        credit.available(
+                () -> { // as another thread can, when the credit has woken the feed
+                    credit.limit(10);
+                    feed.synced();
+                    steps.runAll();
+                });
         consumer.settleAll(Verdict.ACCEPT);
         steps.pass(Feed.ACCEPT_WAIT);
         append(leader, 1);
