@@ -17,6 +17,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
@@ -259,7 +260,11 @@ final class RecordPublisher {
             boolean scheduled,
             @Nullable Sequence sequence,
             Terms terms) {
-        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
+        int bytes = RecordBatch.HEADER_BYTES;
+        for (LogRecord record : records) {
+            bytes += RecordBatchBuilder.sizeInBytesMax(record);
+        }
+        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE, bytes);
         if (sequence != null) {
             builder.producer(sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence());
         }
