@@ -139,7 +139,7 @@ final class NodeServices {
                 "temporary queues", new TemporaryQueues(node, base.channels, base.server, topology, deadLetters));
         return new Broker.Queues(
                 topology,
-                steps.started("exchanges", new ExchangeServices(node, topology, logged, temporary)),
+                steps.started("exchanges", new ExchangeServices(node, topology, logged, temporary, logged::unusedFor)),
                 temporary,
                 steps.started(
                         "consumers", new NodeConsumers(node, security.guard().rates(), logged, temporary)),

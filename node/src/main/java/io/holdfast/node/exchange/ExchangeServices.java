@@ -4,8 +4,12 @@ import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.PublishToExchangeRequest;
 import io.holdfast.v1.PublishToExchangeResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Lets connections and the API change the {@link Topology}, and ends the queues whose life is over. Any thread. */
@@ -16,12 +20,18 @@ public final class ExchangeServices implements AutoCloseable {
     private final QueueChanges queues;
     private final QueueLifetimes lifetimes;
 
-    public ExchangeServices(NodeContext node, Topology topology, QueueReader logged, QueueReader temporary) {
+    /** @param unusedFor of a logged queue: the time without consumers and other use */
+    public ExchangeServices(
+            NodeContext node,
+            Topology topology,
+            QueueReader logged,
+            QueueReader temporary,
+            Function<DeclaredQueue, CompletableFuture<Duration>> unusedFor) {
         this.node = node;
         this.topology = topology;
         this.exchanges = new ExchangeChanges(node, topology);
         this.queues = new QueueChanges(node, topology, logged, temporary);
-        this.lifetimes = new QueueLifetimes(node, topology, logged);
+        this.lifetimes = new QueueLifetimes(node, topology, unusedFor);
     }
 
     /**

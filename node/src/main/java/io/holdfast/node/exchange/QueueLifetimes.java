@@ -1,7 +1,5 @@
 package io.holdfast.node.exchange;
 
-import com.google.protobuf.util.Durations;
-import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
@@ -15,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Ends the queues that nothing else ends: temporary ones whose connection, process or node is gone, and logged ones with {@code x-expires}.
@@ -31,7 +30,7 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
     private final NodeContext node;
     private final ClusterState state;
     private final Topology topology;
-    private final QueueReader logged;
+    private final Function<DeclaredQueue, CompletableFuture<Duration>> unusedFor;
     private final Map<TemporaryPlace, Map<Long, DeclaredQueue>> temporary = new ConcurrentHashMap<>();
     private final Set<TemporaryPlace> clearing = ConcurrentHashMap.newKeySet();
     private final Map<Long, Expiring> expiring = new ConcurrentHashMap<>();
@@ -57,11 +56,12 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
         }
     }
 
-    QueueLifetimes(NodeContext node, Topology topology, QueueReader logged) {
+    QueueLifetimes(
+            NodeContext node, Topology topology, Function<DeclaredQueue, CompletableFuture<Duration>> unusedFor) {
         this.node = node;
         this.state = node.state();
         this.topology = topology;
-        this.logged = logged;
+        this.unusedFor = unusedFor;
         topology.listen(this);
         rounds = new RepeatedTask(
                 this::round,
@@ -140,10 +140,10 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
 
     private void expireIfUnused(Expiring one) {
         one.isAsked = true;
-        logged.counts(node.ownRequest(), one.queue, false).whenComplete((counts, failure) -> {
+        unusedFor.apply(one.queue).whenComplete((unused, failure) -> {
             long leftNanos = failure != null
                     ? COUNT_AGAIN.toNanos()
-                    : one.after.toNanos() - (counts.getConsumers() > 0 ? 0 : Durations.toNanos(counts.getUnusedFor()));
+                    : one.after.minus(unused).toNanos();
             if (leftNanos <= 0) {
                 topology.delete(one.queue);
             } else {

@@ -200,17 +200,26 @@ final class Desk {
         return barrier()
                 .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId))
                 .thenCompose(ok -> replica.queues().coordinator().sweeps().whenSwept(groupId))
-                .thenCompose(ok -> call(() -> {
-                    long now = serial.nanoTime();
-                    usedNanos = isUse || seats.consumers() > 0 ? now : usedNanos;
-                    QueuePartition progress = progress();
-                    return CompletableFuture.completedFuture(QueueCounts.newBuilder()
-                            .setReady(progress.getReady())
-                            .setHeld(progress.getLeased())
-                            .setConsumers(seats.consumers())
-                            .setUnusedFor(Durations.fromNanos(now - usedNanos))
-                            .build());
-                }));
+                .thenCompose(ok -> countNow(isUse));
+    }
+
+    /** Like {@link #counts}, without a sweep, which would decode the backlog. */
+    CompletableFuture<QueueCounts> use() {
+        return barrier().thenCompose(ok -> countNow(false));
+    }
+
+    private CompletableFuture<QueueCounts> countNow(boolean isUse) {
+        return call(() -> {
+            long now = serial.nanoTime();
+            usedNanos = isUse || seats.consumers() > 0 ? now : usedNanos;
+            QueuePartition progress = progress();
+            return CompletableFuture.completedFuture(QueueCounts.newBuilder()
+                    .setReady(progress.getReady())
+                    .setHeld(progress.getLeased())
+                    .setConsumers(seats.consumers())
+                    .setUnusedFor(Durations.fromNanos(now - usedNanos))
+                    .build());
+        });
     }
 
     /** Call it about once per second. */

@@ -94,9 +94,16 @@ final class Desks {
 
     CompletableFuture<CountQueueResponse> count(CountQueueRequest request) {
         Desk desk = desk(request.getGroupId(), request.getPartition());
-        return (request.getClosesIfEmpty() ? countAndClose(desk) : desk.counts(request.getIsUse()))
+        return count(desk, request)
                 .thenApply(counts ->
                         CountQueueResponse.newBuilder().setCounts(counts).build());
+    }
+
+    private CompletableFuture<QueueCounts> count(Desk desk, CountQueueRequest request) {
+        if (request.getClosesIfEmpty()) {
+            return countAndClose(desk);
+        }
+        return request.getOnlyUse() ? desk.use() : desk.counts(request.getIsUse());
     }
 
     private CompletableFuture<QueueCounts> countAndClose(Desk desk) {

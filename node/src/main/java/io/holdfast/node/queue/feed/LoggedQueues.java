@@ -1,5 +1,6 @@
 package io.holdfast.node.queue.feed;
 
+import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -26,6 +27,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +112,16 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                                 parts.stream().mapToLong(QueueCounts::getReady).sum())
                         .setHeld(parts.stream().mapToLong(QueueCounts::getHeld).sum())
                         .build());
+    }
+
+    /** For how long the queue has had no consumer and no other use. */
+    public CompletableFuture<Duration> unusedFor(DeclaredQueue queue) {
+        return Serial.caught(() -> leaders.count(CountQueueRequest.newBuilder()
+                        .setGroupId(group(queue).getGroupId())
+                        .setOnlyUse(true)
+                        .build()))
+                .thenApply(counts ->
+                        Duration.ofNanos(counts.getConsumers() > 0 ? 0 : Durations.toNanos(counts.getUnusedFor())));
     }
 
     /** A topic that outlives the queue keeps its records, and stays open. */
