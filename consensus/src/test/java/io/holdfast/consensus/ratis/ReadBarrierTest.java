@@ -7,8 +7,11 @@ import io.holdfast.consensus.raft.ReplicatedGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,24 @@ class ReadBarrierTest {
             RaftTrio.get(trio.leader().readBarrier());
             RaftTrio.get(trio.replica(1).readBarrier());
         }
+    }
+
+    /** A replica leads before it has an appender for each follower. A read in that moment must not wait for the dead node alone. */
+    @Test
+    void readersOfANewLeaderDoNotWaitForTheOldOne() throws Exception {
+        trio.close();
+        trio = new RaftTrio(folder.resolve("impatient"), Duration.ofSeconds(2));
+        trio.closeLeader();
+
+        List<CompletableFuture<Void>> reads = new ArrayList<>();
+        RaftTrio.await(() -> {
+            Stream.of(trio.replica(1), trio.replica(2))
+                    .filter(ReplicatedGroup::isLeader)
+                    .forEach(leader -> reads.add(leader.readBarrier()));
+            return trio.replica(1).isReadyLeader() || trio.replica(2).isReadyLeader();
+        });
+
+        RaftTrio.await(() -> reads.stream().allMatch(CompletableFuture::isDone));
     }
 
     @Test

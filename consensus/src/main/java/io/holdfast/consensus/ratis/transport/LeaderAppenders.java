@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,6 +26,7 @@ final class LeaderAppenders {
     private final TransportSettings settings;
     private final Executor blocking;
     private final Map<RaftGroupId, Set<PipelinedAppender>> appenders = new ConcurrentHashMap<>();
+    private final Map<Consumer<PipelinedAppender>, RaftGroupId> watchers = new ConcurrentHashMap<>();
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final Set<RaftGroupId> steppingDown = ConcurrentHashMap.newKeySet();
@@ -40,6 +43,17 @@ final class LeaderAppenders {
             all.add(appender);
             return all;
         });
+        watchers.forEach((watcher, group) -> {
+            if (group.equals(groupOf(appender))) {
+                watcher.accept(appender);
+            }
+        });
+    }
+
+    /** Passes on the appenders that a group gets from now on, until the future completes. */
+    void watch(RaftGroupId group, Consumer<PipelinedAppender> watcher, CompletableFuture<?> until) {
+        watchers.put(watcher, group);
+        until.whenComplete((result, failure) -> watchers.remove(watcher));
     }
 
     void remove(PipelinedAppender appender) {

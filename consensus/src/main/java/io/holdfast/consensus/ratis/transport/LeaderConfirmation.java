@@ -1,12 +1,12 @@
 package io.holdfast.consensus.ratis.transport;
 
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.server.RaftServer;
@@ -27,6 +27,7 @@ import org.apache.ratis.server.RaftServer;
 final class LeaderConfirmation {
     private final RaftServer.Division division;
     private final long term;
+    private final Map<PipelinedAppender, CompletableFuture<Void>> rounds = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> result = new CompletableFuture<>();
 
     private LeaderConfirmation(RaftServer.Division division) {
@@ -38,7 +39,7 @@ final class LeaderConfirmation {
      * Completes when the leadership is confirmed, or at once if this replica does not lead. Fails with {@link NotLeaderException} if it
      * loses its leadership meanwhile. Any thread.
      */
-    static CompletableFuture<Void> of(RaftServer.Division division, Collection<PipelinedAppender> appenders) {
+    static CompletableFuture<Void> of(RaftServer.Division division, LeaderAppenders appenders) {
         LeaderConfirmation confirmation =
                 new LeaderConfirmation(division); // reads the term first, then whether this replica leads in it
         if (!division.getInfo().isLeader()) {
@@ -48,15 +49,26 @@ final class LeaderConfirmation {
         return confirmation.result;
     }
 
-    private void ask(Collection<PipelinedAppender> appenders) {
-        Map<PipelinedAppender, CompletableFuture<Void>> rounds = new HashMap<>();
-        appenders.forEach(appender -> rounds.put(appender, appender.confirm(term)));
-        rounds.values().forEach(answer -> answer.whenComplete((ok, failure) -> look(rounds)));
-        look(rounds); // there may be no followers, not yet or no longer
-        result.whenComplete((ok, failure) -> rounds.values().forEach(answer -> answer.cancel(false)));
+    /** A new leader starts its appenders one after the other, and the first may be that of a dead node. So later ones are asked too. */
+    private void ask(LeaderAppenders appenders) {
+        RaftGroupId group = division.getMemberId().getGroupId();
+        appenders.watch(group, later -> await(round(later)), result);
+        appenders.of(group).stream().map(this::round).toList().forEach(this::await);
+        look(); // there may be no followers, not yet or no longer
     }
 
-    private void look(Map<PipelinedAppender, CompletableFuture<Void>> rounds) {
+    private CompletableFuture<Void> round(PipelinedAppender appender) {
+        CompletableFuture<Void> answer = appender.confirm(term);
+        CompletableFuture<Void> earlier = rounds.putIfAbsent(appender, answer);
+        result.whenComplete((ok, failure) -> answer.cancel(false));
+        return earlier == null ? answer : earlier;
+    }
+
+    private void await(CompletableFuture<Void> round) {
+        round.whenComplete((ok, failure) -> look());
+    }
+
+    private void look() {
         boolean isOver = rounds.values().stream().allMatch(CompletableFuture::isDone); // no answer can come after this
         Set<RaftPeerId> confirming = rounds.entrySet().stream()
                 .filter(round -> round.getValue().isDone() && !round.getValue().isCompletedExceptionally())

@@ -119,8 +119,7 @@ public final class RaftTransport implements RaftServerRpc {
      * completes at once, because there is nothing to confirm.
      */
     CompletableFuture<Void> confirmLeader(RaftServer.Division division) {
-        return LeaderConfirmation.of(
-                division, appenders.of(division.getMemberId().getGroupId()));
+        return LeaderConfirmation.of(division, appenders);
     }
 
     // ---- called by Ratis
