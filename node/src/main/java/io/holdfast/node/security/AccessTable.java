@@ -11,6 +11,7 @@ import static io.holdfast.v1.Action.ACTION_PUBLISH;
 import io.grpc.MethodDescriptor;
 import io.holdfast.node.request.Need;
 import io.holdfast.record.DeadLetterTopics;
+import io.holdfast.record.ProjectNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.AddParticipantsRequest;
 import io.holdfast.v1.BackupServiceGrpc;
@@ -40,6 +41,7 @@ import io.holdfast.v1.SessionServiceGrpc;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SnapshotServiceGrpc;
 import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.TopicEntry;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.TransactionServiceGrpc;
 import io.holdfast.v1.UpdateQueueGroupRequest;
@@ -70,10 +72,10 @@ final class AccessTable {
     private final Map<String, Rule<?>> rules = new HashMap<>();
 
     AccessTable() {
-        put(TopicServiceGrpc.getCreateTopicMethod(), topic(ACTION_CREATE, one -> one.getName()));
+        put(TopicServiceGrpc.getCreateTopicMethod(), one -> naming(ACTION_CREATE, one.getName(), one.getEntry()));
         put(TopicServiceGrpc.getGetTopicMethod(), topic(ACTION_DESCRIBE, one -> one.getName()));
         put(TopicServiceGrpc.getListTopicsMethod(), showsOnlyWhatTheCallerMaySee());
-        put(TopicServiceGrpc.getUpdateTopicMethod(), topic(ACTION_ALTER, one -> one.getName()));
+        put(TopicServiceGrpc.getUpdateTopicMethod(), one -> naming(ACTION_ALTER, one.getName(), one.getEntry()));
         put(TopicServiceGrpc.getDeleteTopicMethod(), topic(ACTION_DELETE, one -> one.getName()));
         put(
                 TopicServiceGrpc.getTrimTopicMethod(),
@@ -267,6 +269,14 @@ final class AccessTable {
                     "AccessTable does not define the permissions for " + method.getFullMethodName());
         }
         return (Rule<Q>) rule;
+    }
+
+    /** A topic gets what clients of Pub/Sub publish to the id in its entry, so the permission must also cover the name of that id. */
+    private static List<Need> naming(Action action, String topic, TopicEntry entry) {
+        String claimed = entry.getId().isEmpty() ? topic : ProjectNames.topic(entry.getProject(), entry.getId());
+        return claimed.equals(topic)
+                ? List.of(Need.topic(action, topic))
+                : List.of(Need.topic(action, topic), Need.topic(action, claimed));
     }
 
     /** A topic can delete records that all its groups have settled, so only those who may read them move a group. */

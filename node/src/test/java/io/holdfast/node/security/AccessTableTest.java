@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.ListDeadLettersRequest;
@@ -18,6 +19,9 @@ import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.RedrivePlannedDeadLettersRequest;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekTarget;
+import io.holdfast.v1.TopicEntry;
+import io.holdfast.v1.TopicServiceGrpc;
+import io.holdfast.v1.UpdateTopicRequest;
 import org.junit.jupiter.api.Test;
 
 class AccessTableTest {
@@ -68,6 +72,27 @@ class AccessTableTest {
                                 .setName("eu.mail")
                                 .build()))
                 .containsExactly(Need.topic(Action.ACTION_DELETE, letters));
+    }
+
+    @Test
+    void shouldAskForTheNameThatATopicTakesInAProject() {
+        String later = "shop.orders_-FE2";
+        TopicEntry entry =
+                TopicEntry.newBuilder().setProject("shop").setId("orders").build();
+        CreateTopicRequest create =
+                CreateTopicRequest.newBuilder().setName(later).setEntry(entry).build();
+        UpdateTopicRequest update =
+                UpdateTopicRequest.newBuilder().setName(later).setEntry(entry).build();
+
+        assertThat(table.rule(TopicServiceGrpc.getCreateTopicMethod()).needs(create))
+                .containsExactly(
+                        Need.topic(Action.ACTION_CREATE, later), Need.topic(Action.ACTION_CREATE, "shop.orders"));
+        assertThat(table.rule(TopicServiceGrpc.getUpdateTopicMethod()).needs(update))
+                .containsExactly(
+                        Need.topic(Action.ACTION_ALTER, later), Need.topic(Action.ACTION_ALTER, "shop.orders"));
+        assertThat(table.rule(TopicServiceGrpc.getUpdateTopicMethod())
+                        .needs(update.toBuilder().clearEntry().build()))
+                .containsExactly(Need.topic(Action.ACTION_ALTER, later));
     }
 
     /** Otherwise the answer would say whether a hidden topic exists, and a new group could let a topic delete records that nobody has read. */
