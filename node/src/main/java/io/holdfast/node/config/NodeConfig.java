@@ -3,6 +3,7 @@ package io.holdfast.node.config;
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import io.holdfast.consensus.engine.JournalFolders;
+import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.internal.v1.PartitionEngine;
 import java.nio.file.Path;
@@ -99,8 +100,8 @@ public record NodeConfig(
             int connectionsMax,
             int subscriptionsMax,
             int partitionsPerTopicMax) {
-        /** Every node lets a topic accept batches of this size. It holds 10 MiB of messages with their encoding. */
-        public static final int LARGE_BATCH_BYTES = 11 << 20;
+        /** Every node lets a topic accept batches of this size. */
+        public static final int LARGE_BATCH_BYTES = NewEntry.LARGE_BATCH_BYTES;
 
         /** The highest {@code max_message_bytes} of a topic. */
         public int topicBatchBytesMax() {
