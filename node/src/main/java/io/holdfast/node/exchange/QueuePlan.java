@@ -151,7 +151,7 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
         List<Need> needs = needs();
         needs.add(Need.topic(ACTION_CONSUME, topic));
         needs.add(Need.group(ACTION_CREATE, DeclaredNames.GROUP));
-        needs.addAll(ExchangeAccess.toConfigure(topic, configs.group()));
+        needs.addAll(ExchangeAccess.toConfigure(topic, DeclaredNames.GROUP, configs.group()));
         if (hasGroup) {
             needs.add(Need.group(ACTION_DELETE, DeclaredNames.GROUP));
         }

@@ -17,20 +17,17 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ExchangeAccess;
-import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.UpdateMask;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.SubscriptionEntry;
 import io.holdfast.v1.UpdateQueueGroupRequest;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -154,11 +151,7 @@ final class QueueGroupDirectory {
         if (before.getOverflow() == after.getOverflow()) {
             changed.clearOverflow();
         }
-        List<Need> needs = new ArrayList<>(ExchangeAccess.toConfigure(topic, changed.build()));
-        if (changed.hasPush()) { // the endpoint becomes a member
-            needs.add(Need.group(Action.ACTION_CONSUME, name));
-        }
-        access.check(context, call, needs);
+        access.check(context, call, ExchangeAccess.toConfigure(topic, name, changed.build()));
         if (after.hasPush()
                 && !after.getPush().getEndpoint().equals(before.getPush().getEndpoint())) {
             PushConfigs.checkAllowed(after.getPush(), pushHosts);

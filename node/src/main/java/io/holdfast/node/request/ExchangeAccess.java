@@ -108,7 +108,7 @@ public final class ExchangeAccess {
     }
 
     /** For the settings with which a queue group reaches beyond itself. */
-    public static List<Need> toConfigure(String topic, QueueConfig config) {
+    public static List<Need> toConfigure(String topic, String group, QueueConfig config) {
         List<Need> needs = new ArrayList<>();
         if (config.hasDeadLetterExchange()) {
             DeadLetterExchange target = config.getDeadLetterExchange();
@@ -120,6 +120,9 @@ public final class ExchangeAccess {
         }
         if (config.hasDeadLetterTopic() || config.hasPush()) {
             needs.add(Need.topic(ACTION_CONSUME, topic));
+        }
+        if (config.hasPush()) { // the endpoint becomes a member
+            needs.add(Need.group(ACTION_CONSUME, group));
         }
         if (config.hasDeadLetterTopic()) {
             needs.add(Need.topic(ACTION_PUBLISH, config.getDeadLetterTopic()));

@@ -70,14 +70,14 @@ class ExchangeAccessTest {
                 .setOverflow(QueueOverflow.QUEUE_OVERFLOW_REFUSE_NEW)
                 .build();
 
-        assertThat(ExchangeAccess.toConfigure("jobs", config))
+        assertThat(ExchangeAccess.toConfigure("jobs", "mail", config))
                 .map(Need::toString)
                 .containsExactly("consume topic 'jobs'", "publish exchange '/failed'", "alter topic 'jobs'");
         QueueConfig.Builder pushing = QueueConfig.newBuilder().setPush(PushConfig.getDefaultInstance());
-        assertThat(ExchangeAccess.toConfigure("jobs", pushing.build()))
+        assertThat(ExchangeAccess.toConfigure("jobs", "mail", pushing.build()))
                 .map(Need::toString)
-                .containsExactly("consume topic 'jobs'");
-        assertThat(ExchangeAccess.toConfigure("jobs", QueueConfig.getDefaultInstance()))
+                .containsExactly("consume topic 'jobs'", "consume group 'mail'");
+        assertThat(ExchangeAccess.toConfigure("jobs", "mail", QueueConfig.getDefaultInstance()))
                 .isEmpty();
     }
 }
