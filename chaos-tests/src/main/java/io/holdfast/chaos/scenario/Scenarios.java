@@ -33,7 +33,11 @@ public final class Scenarios {
     private static final int SMALL_DISK_MEBIBYTES = 160;
 
     private static final List<Scenario> ALL = List.of(
-            Scenario.of("health", "no faults: shows what fails without them", run -> run.calm(15, 20)),
+            Scenario.of("health", "no faults: shows what fails without them", run -> {
+                while (run.goesOn()) {
+                    run.calm(1, 1);
+                }
+            }),
             Scenario.of(
                             "kill",
                             "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
