@@ -87,8 +87,8 @@ raft:
   log-entries-kept: 10000
 
 partitions:
-  # What replicates the partitions: ratis, a Raft log for each partition, or shared, a journal for many partitions of a node. shared is
-  # experimental: do not use it for data that you need. All nodes of a new cluster must have the same value. To change the engine
+  # What replicates the partitions: ratis, a Raft log for each partition, or shared, a journal for many partitions of a node. Use shared
+  # for hundreds of busy partitions. All nodes of a new cluster must have the same value. To change the engine
   # of a running cluster, use holdfast cluster engine. After that, nodes ignore this setting.
   # With shared, hibernate-after and open-max have no effect.
   engine: ratis
