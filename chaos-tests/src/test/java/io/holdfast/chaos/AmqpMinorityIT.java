@@ -10,6 +10,7 @@ import com.rabbitmq.client.Delivery;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,9 +29,13 @@ class AmqpMinorityIT extends AmqpCluster {
         return channel.queueDeclare("", false, true, true, arguments).getQueue();
     }
 
-    private static boolean isConfirmed(Channel channel, String exchange, String key) throws Exception {
-        channel.basicPublish(exchange, key, null, new byte[1]);
-        return channel.waitForConfirms(PATIENCE.toMillis());
+    private static boolean isConfirmed(Channel channel, String exchange, String key) {
+        try {
+            channel.basicPublish(exchange, key, null, new byte[1]);
+            return channel.waitForConfirms(PATIENCE.toMillis());
+        } catch (IOException | InterruptedException | TimeoutException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Test
@@ -40,10 +45,14 @@ class AmqpMinorityIT extends AmqpCluster {
         BlockingQueue<Delivery> letters = consume(channel, dead, true);
         String free = expiringTo(channel, dead);
         String blocked = expiringTo(channel, "unknown");
+        channel.queueBind(dead, "amq.fanout", "");
         cluster.stop(3);
         cluster.stop(2);
 
-        assertThat(isConfirmed(channel, "", "unknown")).isFalse();
+        RunningCluster.await("the end of the node's lease", PATIENCE, () -> !isConfirmed(channel, "", "unknown"));
+        assertThat(isConfirmed(channel, "amq.fanout", ""))
+                .as("a further queue may be bound")
+                .isFalse();
         assertThat(isConfirmed(channel, "amq.direct", "unknown")).isFalse();
 
         for (int i = 0; i < 200; i++) {

@@ -12,7 +12,6 @@ import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.router.RecentMetadata;
 import io.holdfast.node.router.TopicSender;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.LogRecord;
@@ -47,36 +46,25 @@ final class Admission {
         permits = new Permits(parts, contexts, sender, namespace);
     }
 
-    /** Complete at once, unless this node must first make sure that it knows all exchanges and queues. It may also throw its refusal. */
-    CompletableFuture<List<Copy>> admit(Message message) {
+    /**
+     * Complete at once, unless this node must first make sure that it knows all exchanges and queues. It may also throw its refusal.
+     *
+     * @param proof of the node's metadata, from when the message arrived
+     */
+    CompletableFuture<List<Copy>> admit(Message message, CompletableFuture<Void> proof) {
         MessageRecords.check(message.properties());
         List<String> all = RoutingKeys.of(message);
         List<Subject> inboxes = new ArrayList<>();
         List<String> keys = message.exchange().isEmpty() ? withoutInboxes(all, inboxes) : all;
         permits.check(message, keys);
-        return parts.topology().findExchange(namespace, message.exchange()).thenCompose(exchange -> {
-            checkOpen(exchange);
-            Route route = route(message, keys);
-            CompletableFuture<Void> refreshed =
-                    route.queues().isEmpty() && route.delayed().isEmpty() && inboxes.isEmpty()
-                            ? refreshForUnrouted(message, route)
-                            : null;
-            return refreshed == null
-                    ? CompletableFuture.completedFuture(copies(message, route, inboxes))
-                    : refreshed.thenApply(ok -> copies(message, route(message, keys), inboxes));
-        });
-    }
-
-    /**
-     * Null if this node may say that the message has no queue. That is usual for an exchange, so recent metadata are enough. A message for
-     * a queue by name, such as a reply, gets the current ones. Subjects need no majority.
-     */
-    private @Nullable CompletableFuture<Void> refreshForUnrouted(Message message, Route route) {
-        RecentMetadata metadata = parts.router().recentMetadata();
-        if (route.reachesSubjects()) {
-            return metadata.isRecent() ? null : metadata.ensure();
-        }
-        return metadata.isProven() && !message.exchange().isEmpty() ? null : metadata.prove();
+        return (parts.copies().staysOnNode(namespace, message.exchange(), keys)
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : proof)
+                .thenCompose(ok -> parts.topology().findExchange(namespace, message.exchange()))
+                .thenApply(exchange -> {
+                    checkOpen(exchange);
+                    return copies(message, route(message, keys), inboxes);
+                });
     }
 
     private List<String> withoutInboxes(List<String> keys, List<Subject> inboxes) {

@@ -81,7 +81,7 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
         return CompletableFuture.completedFuture(contexts)
                 .thenCompose(source -> {
                     node.access().checkKnown(source.get().caller());
-                    // A node that has just started must not route by the bindings that it had before.
+                    // A node that has just started must not open a namespace that was deleted meanwhile.
                     return parts.router().recentMetadata().ensure();
                 })
                 .thenCompose(ok -> topology.findNamespace(DeclaredNames.namespace(namespace)))

@@ -2,6 +2,7 @@ package io.holdfast.node.broker;
 
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.exchange.route.Routes;
@@ -51,6 +52,21 @@ final class Copies {
 
     Route route(String namespace, String exchange, List<String> keys, Map<String, TypedValue> headers) {
         return routes.of(namespace, exchange, keys, headers, delayMs(headers) > 0);
+    }
+
+    /** Whether the keys only name temporary queues of this node. Such a message needs no majority to be sure of its route. */
+    boolean staysOnNode(String namespace, String exchange, List<String> keys) {
+        if (!exchange.isEmpty()) {
+            return false;
+        }
+        Namespace found = state.image().namespaces().get(namespace);
+        for (String key : keys) {
+            DeclaredQueue queue = found == null ? null : found.queue(key);
+            if (queue == null || queue.getTemporary().getNodeId() != state.nodeId()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** As in RabbitMQ, a header that is no positive number delays nothing. */

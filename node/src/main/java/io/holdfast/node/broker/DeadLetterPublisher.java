@@ -6,7 +6,6 @@ import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.router.RecentMetadata;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.HashMap;
@@ -110,11 +109,9 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
     }
 
     private CompletableFuture<List<Copy>> plan(String namespace, Message letter) {
-        List<Copy> copies = copies(namespace, letter);
-        RecentMetadata metadata = parts().router().recentMetadata();
-        return copies.isEmpty() && !metadata.isProven()
-                ? metadata.prove().thenApply(ok -> copies(namespace, letter))
-                : CompletableFuture.completedFuture(copies);
+        return parts().copies().staysOnNode(namespace, letter.exchange(), Deaths.keys(letter))
+                ? CompletableFuture.completedFuture(copies(namespace, letter))
+                : parts().router().recentMetadata().prove().thenApply(ok -> copies(namespace, letter));
     }
 
     private List<Copy> copies(String namespace, Message letter) {

@@ -28,7 +28,8 @@ final class Publisher {
     /** Fails only if the client is at fault. */
     CompletableFuture<Fate> publish(Message message) {
         CompletableFuture<Fate> fate = new CompletableFuture<>();
-        line.add(() -> courier.send(() -> admission.admit(message), fate));
+        CompletableFuture<Void> proof = parts.router().recentMetadata().prove();
+        line.add(() -> courier.send(() -> admission.admit(message, proof), fate));
         return fate.exceptionally(failure -> {
             if (Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_UNAVAILABLE) {
                 return Fate.FAILED;
@@ -41,9 +42,11 @@ final class Publisher {
     CompletableFuture<List<Fate>> commit(List<Message> messages, List<HeldMessage> accepted) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         Commit commit = new Commit(parts, courier, accepted);
+        CompletableFuture<Void> proof = parts.router().recentMetadata().prove();
         CompletableFuture<Void> admitted = turn;
         for (Message message : messages) {
-            admitted = admitted.thenCompose(ok -> admission.admit(message).thenAccept(commit::add));
+            admitted =
+                    admitted.thenCompose(ok -> admission.admit(message, proof).thenAccept(commit::add));
         }
         CompletableFuture<List<Fate>> committed =
                 admitted.thenCompose(ok -> courier.arrived()).thenCompose(ok -> commit.run());

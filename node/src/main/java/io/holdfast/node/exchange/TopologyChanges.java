@@ -22,13 +22,16 @@ import java.util.function.Function;
  * request is impossible. Any thread; does not block.
  */
 final class TopologyChanges {
-    /** A node that does not answer delays a change no longer. */
+    /** A node that does not answer delays a change no longer, unless it may still route messages without it. */
     private static final Duration SPREAD_MAX = Duration.ofSeconds(1);
 
     private static final long UNANSWERED_PAUSE_MS = 50;
 
     private final NodeContext node;
     private final SharedCall<Void> spreads = new SharedCall<>(this::spreadCurrent);
+
+    /** No node routes by older metadata than these. */
+    private volatile long spreadVersion;
 
     TopologyChanges(NodeContext node) {
         this.node = node;
@@ -52,18 +55,21 @@ final class TopologyChanges {
         return step instanceof Step.Done ? run.decide() : run.take(step);
     }
 
-    /** Completes when all reachable nodes have what was committed before the call. Concurrent changes share the work. It never fails. */
-    private CompletableFuture<Void> spread() {
-        return spreads.ask()
-                .exceptionally(noLeader -> null)
-                .completeOnTimeout(null, SPREAD_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    /** Completes when no node routes without this committed version. Concurrent changes share the work. It never fails. */
+    private CompletableFuture<Void> spread(long version) {
+        return version <= spreadVersion
+                ? CompletableFuture.completedFuture(null)
+                : spreads.ask()
+                        .exceptionallyCompose(noLeader -> node.metadata().appliedEverywhere(version, SPREAD_MAX));
     }
 
     /** Idle followers would hear of a commit only with a later heartbeat. A read of the current metadata sends one to all at once. */
     private CompletableFuture<Void> spreadCurrent() {
         return node.metadata()
                 .current(SPREAD_MAX)
-                .thenCompose(image -> node.metadata().appliedEverywhere(image.version(), SPREAD_MAX));
+                .thenCompose(image -> node.metadata()
+                        .appliedEverywhere(image.version(), SPREAD_MAX)
+                        .thenRun(() -> spreadVersion = image.version()));
     }
 
     private final class Run<T> {
@@ -90,11 +96,13 @@ final class TopologyChanges {
             if (step instanceof Step.Last<T> last) {
                 return submit(
                         last.command(),
-                        reply -> spread().thenApply(ok -> last.result().apply(reply)));
+                        reply -> spread(reply.getIndex())
+                                .thenApply(ok -> last.result().apply(reply)));
             }
+            // If nothing is to do, another request may have done it a moment ago.
             return step instanceof Step.First<T> first
                     ? submit(first.command(), reply -> decide())
-                    : CompletableFuture.completedFuture(((Step.Done<T>) step).result());
+                    : spread(node.state().image().version()).thenApply(ok -> ((Step.Done<T>) step).result());
         }
 
         private CompletableFuture<T> submit(

@@ -45,6 +45,7 @@ public final class ClusterState {
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
     private final DamagedReplicas damaged;
     private final NodeProcesses processes;
+    private final MetadataLeases leases = new MetadataLeases(System::nanoTime);
     private final Map<Integer, Map<String, String>> gatewayAddresses = new ConcurrentHashMap<>();
 
     private volatile boolean isLoading;
@@ -287,6 +288,10 @@ public final class ClusterState {
                 .filter(node -> node == nodeId || !isDown(node))
                 .count();
         return 2 * answering <= nodes;
+    }
+
+    public MetadataLeases leases() {
+        return leases;
     }
 
     public NodeProcesses processes() {

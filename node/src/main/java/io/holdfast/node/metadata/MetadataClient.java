@@ -1,14 +1,17 @@
 package io.holdfast.node.metadata;
 
+import com.google.common.collect.Comparators;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
+import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.HelloRequest;
+import io.holdfast.internal.v1.HelloResponse;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
-import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.NodeServiceGrpc;
 import io.holdfast.internal.v1.SubmitMetadataRequest;
 import io.holdfast.internal.v1.TopicRow;
@@ -17,8 +20,6 @@ import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,16 +35,13 @@ import java.util.function.Supplier;
 public final class MetadataClient {
     private static final long RETRY_MS = 50;
     private static final Duration KNOWN_PATIENCE = Duration.ofSeconds(3);
-    private static final long HELLO_MS = 500;
-
-    /** A commit is usually applied within a millisecond or two, so the pauses between looks begin short, and double up to this. */
-    private static final long LOOK_AGAIN_MS_MAX = 8;
 
     private final MetadataReplica replica;
     private final MetadataFollower follower;
     private final ClusterState state;
     private final NodeChannels channels;
     private final ScheduledExecutorService timer;
+    private final MetadataSpread spread;
 
     public MetadataClient(
             MetadataReplica replica,
@@ -56,6 +54,11 @@ public final class MetadataClient {
         this.state = state;
         this.channels = channels;
         this.timer = timer;
+        spread = new MetadataSpread(
+                state,
+                () -> replica.voters().stream().map(Peer::nodeId).toList(),
+                this::hello,
+                Timer.of(timer, Runnable::run));
     }
 
     /** Completes with the reply, or fails with a {@link Refusal}. */
@@ -99,7 +102,7 @@ public final class MetadataClient {
         return current(timeout).thenCompose(image -> {
             TopicRow meanwhile = image.topic(name);
             if (meanwhile != null) {
-                return CompletableFuture.completedFuture(meanwhile);
+                return appliedEverywhere(image.version(), timeout).thenApply(ok -> meanwhile);
             }
             MetadataCommand command = MetadataCommand.newBuilder()
                     .setCreateTopic(plan.apply(image))
@@ -134,7 +137,9 @@ public final class MetadataClient {
             result.complete(null); // a timeout is not a failure, because the command itself is committed
         } else {
             timer.schedule(
-                    () -> awaitApplied(index, deadline, longer(pauseMs), result), pauseMs, TimeUnit.MILLISECONDS);
+                    () -> awaitApplied(index, deadline, MetadataSpread.longer(pauseMs), result),
+                    pauseMs,
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -143,43 +148,34 @@ public final class MetadataClient {
         return appliedEverywhere(index, KNOWN_PATIENCE);
     }
 
-    /** Completes when all available nodes have applied this metadata index, so that the caller finds its change on each of them. */
+    /**
+     * Completes when all available nodes have applied this metadata index, so that the caller finds its change on each of them. No other node
+     * then routes messages without the change: see {@link MetadataLeases}.
+     */
     public CompletableFuture<Void> appliedEverywhere(long index, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        List<CompletableFuture<Void>> nodes = new ArrayList<>();
-        nodes.add(applied(index, timeout));
-        for (NodeRow node : state.image().nodes().values()) {
-            if (node.getNodeId() != state.nodeId()) {
-                CompletableFuture<Void> there = new CompletableFuture<>();
-                awaitAppliedBy(node, index, deadline, 1, there);
-                nodes.add(there);
-            }
-        }
-        return CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(
+                applied(index, Comparators.max(timeout, MetadataLeases.DURATION_FOR_OTHERS)),
+                spread.await(index, timeout));
     }
 
-    private void awaitAppliedBy(NodeRow node, long index, long deadline, long pauseMs, CompletableFuture<Void> result) {
-        if (state.isDown(node.getNodeId()) || System.nanoTime() > deadline) {
-            result.complete(null);
-            return;
-        }
-        GrpcFutures.detached(() -> NodeServiceGrpc.newFutureStub(channels.to(node.getNodeAddress()))
-                        .withDeadlineAfter(HELLO_MS, TimeUnit.MILLISECONDS)
-                        .hello(HelloRequest.getDefaultInstance()))
-                .whenComplete((answer, failure) -> {
-                    if (failure == null && answer.getMetadataVersion() >= index) {
-                        result.complete(null);
-                    } else {
-                        timer.schedule(
-                                () -> awaitAppliedBy(node, index, deadline, longer(pauseMs), result),
-                                pauseMs,
-                                TimeUnit.MILLISECONDS);
-                    }
-                });
+    /** Announces a {@link MetadataLeases lease}, and makes the node's metadata current. Completes with whether the lease is valid. */
+    public CompletableFuture<Boolean> lease(Duration timeout) {
+        return spread.announceLease(timeout.dividedBy(2))
+                .thenCompose(isAnnounced -> current(timeout).thenApply(image -> {
+                    state.publish(image);
+                    return isAnnounced;
+                }));
     }
 
-    private static long longer(long pauseMs) {
-        return Math.min(2 * pauseMs, LOOK_AGAIN_MS_MAX);
+    private CompletableFuture<HelloResponse> hello(int node, HelloRequest request, Duration timeout) {
+        String address = state.nodeAddress(node);
+        if (address.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    Refusal.of(ErrorReason.ERROR_REASON_NODE_NOT_FOUND, "node " + node + " has no address"));
+        }
+        return GrpcFutures.detached(() -> NodeServiceGrpc.newFutureStub(channels.to(address))
+                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .hello(request));
     }
 
     private <T> void attempt(Supplier<CompletableFuture<T>> action, long deadline, CompletableFuture<T> result) {

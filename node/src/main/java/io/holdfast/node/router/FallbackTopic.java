@@ -42,14 +42,7 @@ public final class FallbackTopic {
 
     /** The home of a subject, or else this topic. Mostly the future is complete already. */
     public CompletableFuture<TopicRow> topicOf(Subject subject) {
-        Home known = node.state().image().homes().of(subject);
-        if (known != null) {
-            return CompletableFuture.completedFuture(known.topic());
-        }
-        if (recentMetadata.isRecent()) {
-            return ensure();
-        }
-        return recentMetadata.ensure().thenCompose(ok -> {
+        return recentMetadata.prove().thenCompose(ok -> {
             Home home = node.state().image().homes().of(subject);
             return home == null ? ensure() : CompletableFuture.completedFuture(home.topic());
         });

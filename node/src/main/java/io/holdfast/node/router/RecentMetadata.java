@@ -1,72 +1,100 @@
 package io.holdfast.node.router;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.SharedCall;
+import io.holdfast.node.metadata.MetadataLeases;
+import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Bounds the age of the metadata by which this node says that a subject has no home, or a message no queue. The call that changes a topic waits for all nodes
- * that answer, so this matters only for a node that was paused or cut off. Any thread.
+ * Keeps this node's {@link MetadataLeases lease} while messages need it. With the lease, the node knows each topic, queue and binding whose
+ * creation was answered. An idle node lets the lease end. Any thread.
  */
 public final class RecentMetadata {
-    static final Duration AGE_MAX = Duration.ofSeconds(1);
+    /** The rest of the lease outlasts a slow renewal, so that busy publishers never wait. */
+    static final Duration RENEW_AFTER = Duration.ofMillis(700);
+
     /** Live messages need no majority, so they must not wait for one again and again. */
-    static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+
     /** Together they outlast an election. */
     private static final int ATTEMPTS_TO_PROVE = 3;
 
-    private final Supplier<CompletableFuture<Void>> refresh;
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final Supplier<CompletableFuture<Boolean>> lease;
     private final LongSupplier nanos;
-    private final SharedCall<Void> refreshes = new SharedCall<>(this::refreshIfOld);
-    private volatile long recentUntilNanos;
+    private final SharedCall<Void> renewals = new SharedCall<>(this::renew);
+
     private volatile long provenUntilNanos;
+    private volatile long renewAtNanos;
+    private volatile long failingUntilNanos;
 
-    RecentMetadata(Supplier<CompletableFuture<Void>> refresh, LongSupplier nanos) {
-        this.refresh = refresh;
+    /** @param lease makes the metadata current, and completes with whether the node has got a lease */
+    RecentMetadata(Supplier<CompletableFuture<Boolean>> lease, LongSupplier nanos) {
+        this.lease = lease;
         this.nanos = nanos;
-        this.recentUntilNanos = nanos.getAsLong();
-        this.provenUntilNanos = recentUntilNanos;
+        provenUntilNanos = nanos.getAsLong();
+        renewAtNanos = provenUntilNanos;
+        failingUntilNanos = provenUntilNanos;
     }
 
-    /** Completes when the metadata are recent, or could not be refreshed. */
-    public CompletableFuture<Void> ensure() {
-        return isRecent() ? CompletableFuture.completedFuture(null) : refreshes.ask();
-    }
-
-    public boolean isRecent() {
-        return nanos.getAsLong() - recentUntilNanos < 0;
-    }
-
-    /** Whether they are recent by a refresh that has succeeded. */
-    public boolean isProven() {
-        return nanos.getAsLong() - provenUntilNanos < 0;
-    }
-
-    /** Completes when the node knows all that was decided before the call. Otherwise it fails with UNAVAILABLE. */
+    /** Completes when the node knows all changes that were answered before the call, mostly at once. Otherwise it fails with UNAVAILABLE. */
     public CompletableFuture<Void> prove() {
-        CompletableFuture<Void> proof = refreshNow();
+        if (isBefore(provenUntilNanos)) {
+            return DONE;
+        }
+        CompletableFuture<Void> proof = renewals.ask();
         for (int i = 1; i < ATTEMPTS_TO_PROVE; i++) {
-            proof = proof.exceptionallyCompose(failure -> refreshNow());
+            proof = proof.exceptionallyCompose(failure -> renewals.ask());
         }
         return proof;
     }
 
-    private CompletableFuture<Void> refreshIfOld() {
-        return isRecent()
-                ? CompletableFuture.completedFuture(null)
-                : refreshNow().exceptionally(failure -> {
-                    recentUntilNanos = nanos.getAsLong() + AFTER_FAILURE.toNanos();
-                    return null;
-                });
+    /** Like {@link #prove}, for work that goes on without a majority. It never fails. */
+    public CompletableFuture<Void> ensure() {
+        return isBefore(provenUntilNanos) || isFailing() ? DONE : renewals.ask().exceptionally(failure -> null);
     }
 
-    private CompletableFuture<Void> refreshNow() {
-        long until = nanos.getAsLong() + AGE_MAX.toNanos();
-        return refresh.get().thenRun(() -> {
-            provenUntilNanos = until;
-            recentUntilNanos = until;
+    /** Whether the last attempt has failed, a short time ago. */
+    boolean isFailing() {
+        return isBefore(failingUntilNanos);
+    }
+
+    /** Renews in the background, because the caller will not wait for a renewal. */
+    private boolean isBefore(long untilNanos) {
+        long now = nanos.getAsLong();
+        boolean isBefore = now - untilNanos < 0;
+        if (isBefore && now - renewAtNanos >= 0) {
+            renewAtNanos = now + RENEW_AFTER.toNanos();
+            renewals.ask();
+        }
+        return isBefore;
+    }
+
+    private CompletableFuture<Void> renew() {
+        long began = nanos.getAsLong();
+        if (provenUntilNanos - began
+                > MetadataLeases.DURATION.minus(RENEW_AFTER).toNanos()) {
+            return DONE;
+        }
+        renewAtNanos = began + RENEW_AFTER.toNanos();
+        return lease.get().handle((isValid, failure) -> {
+            if (failure != null) {
+                failingUntilNanos = nanos.getAsLong() + AFTER_FAILURE.toNanos();
+                throw Refusal.later(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "use another node, or try again: this one reaches no majority, so it may not know all queues and topics",
+                        Duration.ofMillis(200));
+            }
+            failingUntilNanos = began;
+            if (isValid) {
+                provenUntilNanos = began + MetadataLeases.DURATION.toNanos();
+            }
+            return null;
         });
     }
 }

@@ -7,7 +7,7 @@ import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.request.MetadataRefresh;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
@@ -36,6 +36,7 @@ public final class Router implements AutoCloseable {
     private static final long PERIOD_MS = 5_000;
 
     private static final long DRAIN_SECONDS_MAX = 5;
+    private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(2);
 
     final NodeContext node;
     final LiveBus bus;
@@ -62,17 +63,18 @@ public final class Router implements AutoCloseable {
                 bus,
                 rates,
                 HomeLog.of(node, log),
-                new MetadataRefresh(node.state(), node.metadata(), node.executor())::refreshed,
+                () -> GrpcFutures.outsideRequest(() -> node.metadata().lease(LEASE_TIMEOUT))
+                        .whenCompleteAsync((isValid, failure) -> {}, node.executor()),
                 Timer.of(node.timer(), node.executor()));
     }
 
-    /** @param refresh makes the node's metadata current */
+    /** @param lease see {@link RecentMetadata}. Messages that have waited for it continue on the thread that completes it */
     Router(
             NodeContext node,
             LiveBus bus,
             UserRates rates,
             HomeLog log,
-            Supplier<CompletableFuture<Void>> refresh,
+            Supplier<CompletableFuture<Boolean>> lease,
             Timer timer) {
         ClusterState state = node.state();
         this.node = node;
@@ -87,7 +89,7 @@ public final class Router implements AutoCloseable {
                 node.executor(),
                 timer));
         node.metrics().registry().register("holdfast.router.unstored.bytes", (Gauge<Long>) writer::bytes);
-        recentMetadata = new RecentMetadata(refresh, timer::nanoTime);
+        recentMetadata = new RecentMetadata(lease, timer::nanoTime);
         fallback = new FallbackTopic(node, recentMetadata);
         feed = new LogFeed(state, bus, metrics, node.executor(), timer::nanoTime);
         checkedUsers = state.image().users();

@@ -126,6 +126,11 @@ public final class NodeOperations {
         if (known != null) {
             response.setMetadataVersion(known.image().version());
             response.setProcess(known.processes().own());
+            if (request.getLeasingNode() != 0) {
+                known.leases().announced(request.getLeasingNode());
+            }
+            response.addAllLeasingNodes(
+                    known.leases().holders(known.image().nodes().keySet()));
             known.damaged().here().keySet().stream().limit(DAMAGED_MAX).forEach(group -> {
                 ByteString id = ByteString.copyFrom(group.bytes());
                 response.addDamagedGroupIds(id);

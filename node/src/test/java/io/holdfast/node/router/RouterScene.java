@@ -90,7 +90,7 @@ final class RouterScene {
                 log,
                 () -> {
                     refreshes.add(new CompletableFuture<>());
-                    return refreshes.get(refreshes.size() - 1);
+                    return refreshes.get(refreshes.size() - 1).thenApply(ok -> true);
                 },
                 time);
         apply(MetadataCommand.newBuilder()

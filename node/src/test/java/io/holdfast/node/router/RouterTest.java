@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.metadata.MetadataLeases;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.router.RouterScene.Inbox;
 import io.holdfast.record.HeaderNames;
@@ -211,7 +212,7 @@ class RouterTest {
         assertThat(result.getNow(null).getStored().getTopic()).isEqualTo("weather");
         assertThat(scene.log.values()).containsExactly("1", "2");
         assertThat(awaited(record("news", "3"))).isCompleted();
-        scene.time.pass(RecentMetadata.AGE_MAX);
+        scene.time.pass(MetadataLeases.DURATION);
         assertThat(awaited(record("_INBOX.a", "4"))).isCompleted();
         assertThat(awaited(record("news", "5"))).isNotDone();
     }
@@ -221,7 +222,7 @@ class RouterTest {
         awaited(record("news", "1"));
 
         scene.refreshes.get(0).completeExceptionally(FakeHomeLog.NO_ANSWER);
-        scene.time.pass(RecentMetadata.AGE_MAX);
+        scene.time.pass(MetadataLeases.DURATION);
         awaited(record("news", "2"));
 
         assertThat(inbox.values()).containsExactly("1", "2");
