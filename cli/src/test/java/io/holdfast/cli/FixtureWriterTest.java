@@ -182,7 +182,7 @@ class FixtureWriterTest {
                 }
                 StoredState state = new StoredState(level, client, node.host() + ":9092");
                 state.write();
-                Path fixtures = Files.createDirectories(Path.of("src/test/resources/level-" + level));
+                Path fixtures = Path.of("src/test/resources/level-" + level);
                 if (name.equals("ratis-stopped")) {
                     zip(backUp(node), fixtures.resolve("backup.zip"));
                 }
@@ -227,6 +227,7 @@ class FixtureWriterTest {
 
     /** Leaves out native libraries, and the text logs of RocksDB, which describe the machine. */
     private static void zip(Path tree, Path archive) throws IOException {
+        Files.createDirectories(archive.getParent());
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(archive));
                 Stream<Path> files = Files.walk(tree)) {
             for (Path file : files.sorted().skip(1).toList()) {

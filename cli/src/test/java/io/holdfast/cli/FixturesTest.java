@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,6 +47,14 @@ class FixturesTest {
         return IntStream.rangeClosed(1, FeatureLevel.KNOWN);
     }
 
+    static IntStream laterLevels() {
+        return levels().skip(1);
+    }
+
+    static Stream<Arguments> directoriesWithTwoJournals() {
+        return laterLevels().mapToObj(level -> Arguments.of(level, "shared", "loops"));
+    }
+
     static Stream<Arguments> directories() {
         return levels().boxed()
                 .flatMap(level -> Stream.of("ratis", "shared")
@@ -56,8 +63,7 @@ class FixturesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("directories")
-    @CsvSource("2, shared, loops")
+    @MethodSource({"directories", "directoriesWithTwoJournals"})
     void shouldOpenADataDirectoryWhole(int level, String engine, String end) throws Exception {
         Path data = unzip(level, engine + "-" + end);
 
@@ -79,9 +85,10 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldOpenAJournalWithoutTheRecordsOfLargeEntries() throws Exception {
-        Path data = unzip(2, "shared-large");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldOpenAJournalWithoutTheRecordsOfLargeEntries(int level) throws Exception {
+        Path data = unzip(level, "shared-large");
         assertThat(StoredLargeEntries.isInJournal(data, "between")).isTrue();
         assertThat(StoredLargeEntries.isInJournal(data, StoredLargeEntries.LARGE))
                 .isFalse();
@@ -98,9 +105,10 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldOpenDeclarationsFromACheckpointAndTheLog() throws Exception {
-        try (Node node = OneNode.start(unzip(2, "ratis-declared"), host, "partitions.engine=ratis");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldOpenDeclarationsFromACheckpointAndTheLog(int level) throws Exception {
+        try (Node node = OneNode.start(unzip(level, "ratis-declared"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             StoredDeclarations declarations = new StoredDeclarations(client);
             declarations.assertDeclarations();
@@ -108,9 +116,10 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldRestoreDeclarationsOnlyAfterAnUpgrade() throws Exception {
-        Path backup = unzip(2, "declared-backup");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldRestoreDeclarationsOnlyAfterAnUpgrade(int level) throws Exception {
+        Path backup = unzip(level, "declared-backup");
 
         try (Node node = OneNode.start(unzip(1, "shared-stopped"), host, "partitions.engine=shared");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
@@ -127,9 +136,10 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldOpenSubscriptionsFromACheckpointAndTheLog() throws Exception {
-        try (Node node = OneNode.start(unzip(2, "ratis-subscriptions"), host, "partitions.engine=ratis");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldOpenSubscriptionsFromACheckpointAndTheLog(int level) throws Exception {
+        try (Node node = OneNode.start(unzip(level, "ratis-subscriptions"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address());
                 StoredProjects projects = new StoredProjects(node.address())) {
             projects.assertProjects();
@@ -139,9 +149,10 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldServePubSubAndRestoreSubscriptionsOnlyAfterAnUpgrade() throws Exception {
-        Path backup = unzip(2, "subscriptions-backup");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldServePubSubAndRestoreSubscriptionsOnlyAfterAnUpgrade(int level) throws Exception {
+        Path backup = unzip(level, "subscriptions-backup");
 
         try (Node node = OneNode.start(
                         unzip(1, "shared-stopped"),
@@ -161,9 +172,11 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldOpenSessionsFromACheckpointAndTheLog() throws Exception {
-        try (Node node = OneNode.start(unzip(2, "ratis-sessions"), host, MqttWire.SETTING, "partitions.engine=ratis");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldOpenSessionsFromACheckpointAndTheLog(int level) throws Exception {
+        try (Node node = OneNode.start(
+                        unzip(level, "ratis-sessions"), host, MqttWire.SETTING, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             assertThat(client.sessions().describe("display").status().will())
                     .returns("meters.display", SessionStatus.Will::subject);
@@ -171,9 +184,10 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldServeMqttAndRestoreSessionsOnlyAfterAnUpgrade() throws Exception {
-        Path backup = unzip(2, "sessions-backup");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldServeMqttAndRestoreSessionsOnlyAfterAnUpgrade(int level) throws Exception {
+        Path backup = unzip(level, "sessions-backup");
 
         try (Node node = OneNode.start(unzip(1, "shared-stopped"), host, MqttWire.SETTING, "partitions.engine=shared");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
@@ -210,13 +224,14 @@ class FixturesTest {
     }
 
     /** The cluster was formed with Ratis, and has moved to the shared engine. */
-    @Test
-    void shouldOpenAMovedDirectoryWithTheOldSettingAndMoveItBackWhole() throws Exception {
-        Path data = unzip(2, "ratis-moved");
+    @ParameterizedTest
+    @MethodSource("laterLevels")
+    void shouldOpenAMovedDirectoryWithTheOldSettingAndMoveItBackWhole(int level) throws Exception {
+        Path data = unzip(level, "ratis-moved");
 
         try (Node node = OneNode.start(data, host, KAFKA, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            StoredState state = new StoredState(2, client, host + ":9092");
+            StoredState state = new StoredState(level, client, host + ":9092");
             assertThat(client.cluster().engine().engine()).isEqualTo(Engine.SHARED);
 
             state.moveTo(Engine.RATIS);
@@ -292,7 +307,7 @@ class FixturesTest {
             }
             StoredTransactions.awaitNoneActive(client);
             assertThat(StoredState.values(client, "receipts")).containsExactly("first");
-            while (Files.exists(data.resolve("format-2"))) { // the released version opens a directory with this file
+            while (Files.exists(data.resolve("format-2"))) { // the first release opens a directory with this file
                 Thread.sleep(20);
             }
         }

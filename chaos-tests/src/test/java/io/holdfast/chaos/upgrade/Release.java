@@ -6,18 +6,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** The released version, built from git once. The property {@code holdfast.released} can name a folder that has its jars already. */
-record Release(Path jars) {
-    private static final String COMMIT = "5b603a84";
+/**
+ * A released version, built from git once. The property {@code holdfast.released.LEVEL} can name a folder that has its jars already.
+ *
+ * @param level the highest feature level that the version supports
+ */
+record Release(int level, Path jars) {
+    /** The commit of each released feature level, from level 1 on. */
+    private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd");
 
-    static Release build() throws IOException, InterruptedException {
-        String given = System.getProperty("holdfast.released", "");
+    static IntStream levels() {
+        return IntStream.rangeClosed(1, COMMITS.size());
+    }
+
+    static Release build(int level) throws IOException, InterruptedException {
+        String commit = COMMITS.get(level - 1);
+        String given = System.getProperty("holdfast.released." + level, "");
         if (!given.isEmpty()) {
-            return new Release(Path.of(given));
+            return new Release(level, Path.of(given));
         }
         Path source =
-                Files.createDirectories(Path.of("target", "released-" + COMMIT).toAbsolutePath());
+                Files.createDirectories(Path.of("target", "released-" + commit).toAbsolutePath());
         Path jars = source.resolve("target/launcher/cli");
         if (!Files.exists(jars.resolve("built"))) {
             Path log = source.resolve("build.log");
@@ -26,17 +37,17 @@ record Release(Path jars) {
                             "-c",
                             "git archive \"$1\" | tar -x -C \"$2\" && \"$2/holdfast\" --version",
                             "sh",
-                            COMMIT,
+                            commit,
                             source.toString())
                     .directory(new File(".."))
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
             if (build.waitFor() != 0) {
-                throw new IOException("cannot build commit " + COMMIT + ": " + Files.readString(log));
+                throw new IOException("cannot build commit " + commit + ": " + Files.readString(log));
             }
         }
-        return new Release(jars);
+        return new Release(level, jars);
     }
 
     String classPath() {

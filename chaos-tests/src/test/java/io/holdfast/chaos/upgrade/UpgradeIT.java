@@ -44,9 +44,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Upgrades a cluster of the released version node by node under load, goes back, upgrades again and raises the feature level. */
+/** Upgrades a cluster of each released version node by node under load, goes back, upgrades again and raises the feature level. */
 @Tag("slow")
 class UpgradeIT {
     private static final int PARTITIONS = 3;
@@ -62,11 +63,17 @@ class UpgradeIT {
     private KafkaProducer<String, String> kafka;
     private final List<String> steps = new ArrayList<>();
 
+    static Stream<Arguments> releases() {
+        return Release.levels()
+                .boxed()
+                .flatMap(level -> Stream.of(Arguments.of(level, "ratis"), Arguments.of(level, "shared")));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"ratis", "shared"})
+    @MethodSource("releases")
     @Timeout(1_800) // includes the build of the released version
-    void shouldLoseNothingAndKeepTheWayBack(String engine) throws Exception {
-        Release release = Release.build();
+    void shouldLoseNothingAndKeepTheWayBack(int level, String engine) throws Exception {
+        Release release = Release.build(level);
         cluster = LocalCluster.createOnFreePorts(folder, 3, List.of("partitions:", "  engine: " + engine));
         cluster.setMoreJvmOptions(List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:+UseSerialGC"));
         cluster.nodes().forEach(node -> node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092")));
@@ -97,7 +104,23 @@ class UpgradeIT {
 
     private void upgradeAndReturn(Release release) throws Exception {
         install(NodeArchive.jars());
-        assertThat(client.cluster().describe().featureLevel()).isEqualTo(1);
+        assertThat(client.cluster().describe().featureLevel()).isEqualTo(release.level());
+        if (release.level() == 1) {
+            assertRefusesLevel2();
+        } else {
+            useLevel2("before-the-way-back");
+        }
+
+        install(release.classPath());
+        install(NodeArchive.jars());
+        client.cluster().raiseFeatureLevel();
+
+        assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
+        useLevel2("upgraded");
+        awaitLoad();
+    }
+
+    private void assertRefusesLevel2() throws Exception {
         assertThatThrownBy(() -> client.topics().create("too-early", OF_LEVEL_2))
                 .hasMessageContainingAll("feature level 2", "holdfast cluster upgrade");
         assertThatThrownBy(() -> client.newTransactionalProducer("too-early"))
@@ -109,16 +132,12 @@ class UpgradeIT {
                 .hasMessageContainingAll("changing the engine needs feature level 2", "holdfast cluster upgrade");
         assertThat(useKafka("at-level-1")).isEmpty();
         assertThat(client.topics().get("at-level-1").config().partitioner()).isNotEqualTo(Partitioner.KAFKA);
+    }
 
-        install(release.classPath());
-        install(NodeArchive.jars());
-        client.cluster().raiseFeatureLevel();
-
-        assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
-        assertThat(useKafka("at-level-2")).contains(1);
-        assertThat(client.topics().get("at-level-2").config().partitioner()).isEqualTo(Partitioner.KAFKA);
+    private void useLevel2(String name) throws Exception {
+        assertThat(useKafka(name)).contains(1);
+        assertThat(client.topics().get(name).config().partitioner()).isEqualTo(Partitioner.KAFKA);
         useTransactions();
-        awaitLoad();
     }
 
     /** Aborts one transaction and commits another, in partitions that the released version has written. */
@@ -212,13 +231,18 @@ class UpgradeIT {
                 "node 3 to know the level",
                 PATIENCE,
                 () -> Files.exists(node.dataDirectory().resolve("format-2-level-" + FeatureLevel.KNOWN)));
-        node.kill(); // so that the node has entries of level 2 to replay
+        node.kill(); // so that the node has entries of the new level to replay
         Map<Path, HashCode> before = hashes(node.dataDirectory());
         cluster.setClassPath(release.classPath());
         node.start();
 
         RunningCluster.await("the released node to stop", PATIENCE, () -> !node.isRunning());
-        assertThat(node.logFile()).content(UTF_8).contains("written by another version", "install that version again");
+        assertThat(node.logFile())
+                .content(UTF_8)
+                .contains(
+                        release.level() == 1
+                                ? List.of("written by another version", "install that version again")
+                                : List.of("install a newer version", "are at feature level " + FeatureLevel.KNOWN));
         assertThat(hashes(node.dataDirectory())).isEqualTo(before);
 
         cluster.setClassPath(NodeArchive.jars());
