@@ -56,6 +56,11 @@ public final class Subject implements Comparable<Subject> {
         return known;
     }
 
+    /** Whether its first token is {@link #INBOX}. */
+    public boolean isInbox() {
+        return text.startsWith(INBOX) && (text.length() == INBOX.length() || text.charAt(INBOX.length()) == '.');
+    }
+
     /** Compares token by token, and tokens by their bytes in UTF-8. */
     @Override
     public int compareTo(Subject other) {

@@ -5,6 +5,7 @@ import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.subject.InvalidSubjectException;
+import io.holdfast.subject.RoutingKeySubjects;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.Binding;
@@ -14,6 +15,7 @@ import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOverflow;
 import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -82,10 +84,12 @@ public final class ExchangeAccess {
 
     /** Filters that together cover the subjects of a binding's key. Unlike {@code >}, a {@code #} also stands for no word. */
     private static List<String> filters(String key) {
-        List<String> words = List.of(key.split("\\.", -1));
+        List<String> words = Arrays.stream(key.split("\\.", -1))
+                .map(word -> key.isEmpty() || word.equals("*") ? word : RoutingKeySubjects.token(word))
+                .toList();
         int any = words.indexOf("#");
         if (any < 0) {
-            return valid(List.of(key));
+            return valid(List.of(String.join(".", words)));
         }
         String head = String.join(".", words.subList(0, any));
         String longer = any == 0 ? ">" : head + ".>";

@@ -31,7 +31,8 @@ class ExchangeAccessTest {
         "a.#.#, a.> a",
         "a.#.c, a.>",
         "*.#, *.> *",
-        "a..b, ''"
+        "a..b, a.%00.b",
+        "a b.*, a%20b.*"
     })
     void shouldAskForAllSubjectsThatAKeyMatches(String key, String filters) {
         assertThat(ExchangeAccess.toBind(fromTopicExchange("/", key).build()).stream()
