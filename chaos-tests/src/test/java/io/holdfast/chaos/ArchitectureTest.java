@@ -297,7 +297,7 @@ class ArchitectureTest {
     /** The state that features keep in partitions: none knows another one, or the partition. So a feature can come and go alone. */
     @Test
     void shouldKeepComponentsOfPartitionsApart() {
-        List<String> components = List.of("producer", "dedup", "schedule", "queue", "consumer");
+        List<String> components = List.of("producer", "dedup", "schedule", "queue", "consumer", "relay");
         for (String component : components) {
             noClasses()
                     .that()

@@ -348,6 +348,7 @@ class PublishingIT {
         subjects.publish("slender.x", "fits".getBytes(UTF_8));
 
         assertThat(text(next(consume(owner, queue, true)))).isEqualTo("fits");
+        assertThat(nats.nextError()).contains("send a smaller message");
         BasicProperties hidden = headers(Map.of("BCC", Collections.nCopies(10, "k".repeat(200))));
         assertThat(errorOf(() -> confirmed(owner, "", queue, hidden, "x")))
                 .contains("max_message_bytes of topic 'slim'");

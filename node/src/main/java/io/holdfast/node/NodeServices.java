@@ -127,7 +127,7 @@ final class NodeServices {
         LoggedQueues logged =
                 steps.started("logged queues", new LoggedQueues(node, queueGroups.local(), topology::lastConsumerLeft));
         Broker.Queues queues = startDeclaredQueues(node, base, security, topology, logged, deadLetters, steps);
-        broker = steps.started("broker", new Broker(node, queues, router, bus, operations::call));
+        broker = steps.started("broker", new Broker(node, queues, router, bus, operations::call, log.appends()));
         Publishing publishing = new Publishing(node, router, retained);
         SessionStore store =
                 steps.started("sessions", new SessionStore(node, log, new OutboxHomes(node, publishing, bus)));

@@ -23,6 +23,9 @@ public final class NewRecords {
 
         /** Called in the order of the offsets. The records may belong to a transaction that is still open. */
         void appended(PartitionReplica replica, long fromOffset, long untilOffset);
+
+        /** Called for an entry with batches that the leader must relay, whether or not it {@link #watches} the topic. */
+        default void appendedForRelay(PartitionReplica replica) {}
     }
 
     NewRecords(PartitionReplica replica) {
@@ -41,9 +44,16 @@ public final class NewRecords {
         }
         ReplicatedGroup group = replica.group();
         // The term is read after the role: terms only rise, so the role is that of the entry's term.
-        if (!group.isLeader()
-                || group.term() != term
-                || !told.watches(group.group().topicId())) {
+        if (!group.isLeader() || group.term() != term) {
+            return;
+        }
+        for (int i = 0; i < append.getBatchesCount(); i++) {
+            if (append.getBatches(i).getRelay()) {
+                told.appendedForRelay(replica);
+                break;
+            }
+        }
+        if (!told.watches(group.group().topicId())) {
             return;
         }
         for (int i = 0; i < append.getBatchesCount(); i++) {

@@ -14,6 +14,8 @@ import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.queue.state.QueueTable;
+import io.holdfast.consensus.relay.RelayTable;
+import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.retained.RetainedTable;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.schedule.ScheduleResources;
@@ -46,6 +48,7 @@ public record PartitionComponents(
             DedupTable.TYPE,
             OpenTransactions.TYPE,
             RetainedTable.TYPE,
+            RelayTable.TYPE,
             TransactionTable.TYPE);
 
     List<ReplicaComponent> of(PartitionReplica replica) {
@@ -57,6 +60,7 @@ public record PartitionComponents(
                 new ReplicaConsumerGroups(replica, consumerGroups),
                 new ReplicaSchedule(replica, schedules, record -> append(replica, record)),
                 new ReplicaMessageIds(replica),
+                new ReplicaRelay(replica),
                 new ReplicaTransactions(replica),
                 new ReplicaCompaction(replica));
     }

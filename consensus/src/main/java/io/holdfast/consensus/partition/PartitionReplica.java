@@ -16,6 +16,7 @@ import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.MovableGroup;
 import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.transaction.OpenTransaction;
@@ -57,6 +58,7 @@ public final class PartitionReplica implements Replica {
     private final ReplicaQueues queues;
     private final ReplicaConsumerGroups consumerGroups;
     private final ReplicaSchedule schedule;
+    private final ReplicaRelay relay;
 
     private final ReplicaLifecycle lifecycle;
     private volatile long usedNanos = System.nanoTime();
@@ -92,6 +94,7 @@ public final class PartitionReplica implements Replica {
         this.queues = find(this.components, ReplicaQueues.class);
         this.consumerGroups = find(this.components, ReplicaConsumerGroups.class);
         this.schedule = find(this.components, ReplicaSchedule.class);
+        this.relay = find(this.components, ReplicaRelay.class);
         ends.set(hibernatedLog.nextOffset(), hibernatedLog.stableOffset());
     }
 
@@ -299,6 +302,10 @@ public final class PartitionReplica implements Replica {
 
     public ReplicaSchedule schedule() {
         return schedule;
+    }
+
+    public ReplicaRelay relay() {
+        return relay;
     }
 
     public ReplicaMessageIds messageIds() {

@@ -92,7 +92,7 @@ public final class ReplicaWrites {
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<AppendResult> result = entries.append(parts);
+        CompletableFuture<AppendResult> result = entries.append(BatchAppend.marked(parts, replica.relay()));
         if (bytes > 0) {
             limits.giveBackIfRefused(bytes, List.of(result));
         }

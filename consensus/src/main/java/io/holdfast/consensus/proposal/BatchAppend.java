@@ -2,6 +2,7 @@ package io.holdfast.consensus.proposal;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.dedup.MessageId;
+import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.MessageIds;
@@ -53,6 +54,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private @Nullable SchedulePosition from;
         private boolean isPaid;
         private boolean skipsLive;
+        private boolean isRelayed;
 
         private Terms() {}
 
@@ -71,6 +73,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.from = from;
             copy.isPaid = isPaid;
             copy.skipsLive = skipsLive;
+            copy.isRelayed = isRelayed;
             change.accept(copy);
             return copy;
         }
@@ -203,6 +206,19 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         return bytes;
     }
 
+    /** The parts of one batch, marked for the relay if it wants them. */
+    public static List<BatchAppend> marked(List<BatchAppend> parts, ReplicaRelay relay) {
+        BatchAppend first = parts.get(0);
+        if (!relay.wants(
+                first.sequence == null ? 0 : first.sequence.producerId,
+                first.terms.skipsLive || first.terms.redriven != null)) {
+            return parts;
+        }
+        return parts.stream()
+                .map(part -> new BatchAppend(part.bytes, part.sequence, part.terms.with(copy -> copy.isRelayed = true)))
+                .toList();
+    }
+
     int recordCount() {
         return new RecordBatch(bytes).recordCount();
     }
@@ -228,7 +244,8 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
                 .setRecordCount(batch.recordCount())
                 .setCrc(batch.crc())
                 .setMaxTimestampMs(batch.maxTimestampMs())
-                .setSkipLive(terms.skipsLive);
+                .setSkipLive(terms.skipsLive)
+                .setRelay(terms.isRelayed);
         if (sequence != null) {
             header.setProducerId(sequence.producerId())
                     .setProducerEpoch(sequence.epoch())

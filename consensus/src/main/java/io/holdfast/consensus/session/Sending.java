@@ -176,7 +176,7 @@ final class Sending {
             return false;
         }
         LOG.warn(
-                "a message to {} is stored, but not retained: {}",
+                "a message to {} has not reached all its queues: {}",
                 message.getMessage().getRecord().getSubject(),
                 refusal.message());
         return true;

@@ -7,6 +7,7 @@ import io.holdfast.v1.Exchange;
 import io.holdfast.v1.ExchangeType;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,13 @@ public final class Namespace {
     public TrackedMap<BindingKey, Binding> bindingsFrom(String source) {
         TrackedMap<BindingKey, Binding> found = bySource.get(source);
         return found == null ? UNBOUND : found;
+    }
+
+    /** Whether a binding leads to the exchange. */
+    public boolean isDestination(String exchange) {
+        BindingKey first = BindingKey.first(false, exchange);
+        Iterator<Binding> from = bindings.from(first).iterator();
+        return from.hasNext() && first.sharesDestination(from.next());
     }
 
     /** The size of all rows. */

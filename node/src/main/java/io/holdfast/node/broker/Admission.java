@@ -1,21 +1,17 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.exchange.route.RoutingKeys;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.message.Message;
-import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.router.TopicSender;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.LogRecord;
-import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Exchange;
@@ -99,11 +95,14 @@ final class Admission {
     private List<Copy> copies(Message message, Route route, List<Subject> inboxes) {
         Copies.Made made = parts.copies().make(message, route);
         List<Copy> copies = made.copies();
-        Subject subject = route.reachesSubjects() ? RecordSubjects.ofTopic(message.routingKey()) : null;
-        if (subject != null) {
-            addForSubject(subject, message, made.record(), copies);
-        }
-        inboxes.forEach(inbox -> copies.add(new Copy.Live(new LiveMessage(inbox, replyTo(message), made.record()))));
+        SubjectCopies.add(
+                parts.node().state().image(),
+                message,
+                route,
+                made,
+                (subject, home) -> permits.allow(subject, home, names(message, subject)));
+        inboxes.forEach(inbox ->
+                copies.add(new Copy.Live(new LiveMessage(inbox, SubjectCopies.replyTo(message), made.record()))));
         checkSize(made.record(), copies);
         if (!isCounted) {
             sender.count((int) made.record().sizeInBytes());
@@ -111,34 +110,10 @@ final class Admission {
         return copies;
     }
 
-    /** A client that has not chosen the exchange of subjects itself is not refused for it. Its message then stays with the queues. */
-    private void addForSubject(Subject subject, Message message, LogRecord record, List<Copy> copies) {
-        Home home = home(subject);
-        if (!permits.allow(subject, home, ExchangeAccess.isOfSubjects(namespace, message.exchange()))) {
-            return;
-        }
-        Subject replyTo = replyTo(message);
-        String topic = home == null ? null : home.topic().getName();
-        if (home != null) {
-            copies.removeIf(copy -> copy instanceof Copy.Logged logged
-                    && logged.topic().getName().equals(topic));
-            copies.add(
-                    new Copy.Logged(home.topic(), subject, RecordSubjects.with(record, subject, replyTo), null, null));
-        }
-        copies.add(new Copy.Live(new LiveMessage(subject, replyTo, record, topic, LiveMessage.Origin.PUBLISHER)));
-    }
-
-    /** A queue gets only what its bindings match, even if a routing key happens to be its name. */
-    private @Nullable Home home(Subject subject) {
-        MetadataImage image = parts.node().state().image();
-        Home home = image.homes().of(subject);
-        boolean isQueue =
-                home != null && home.isByName() && image.groups().get(subject.toString(), DeclaredNames.GROUP) != null;
-        return isQueue ? null : home;
-    }
-
-    private static @Nullable Subject replyTo(Message message) {
-        return ReplyAddresses.inbox(message.properties().text(MessageProperty.REPLY_TO));
+    /** A client that has not named the subject and its exchange itself is not refused for it. Its message then stays with the queues. */
+    private boolean names(Message message, Subject subject) {
+        return ExchangeAccess.isOfSubjects(namespace, message.exchange())
+                && subject.toString().equals(message.routingKey());
     }
 
     /** Before any queue gets the message. */

@@ -1,6 +1,7 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.node.message.Message;
+import io.holdfast.record.LogRecord;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the memory of messages whose senders cannot be paused. Any thread. */
@@ -23,6 +24,12 @@ final class Allowance {
                 + message.headers().values().stream()
                         .mapToLong(value -> HEADER_BYTES + value.getSerializedSize())
                         .sum();
+    }
+
+    static long bytes(LogRecord record) {
+        return MESSAGE_BYTES
+                + record.sizeInBytes()
+                + (long) HEADER_BYTES * record.headers().size();
     }
 
     /** Succeeds while anything is left, so that no message is too large. */

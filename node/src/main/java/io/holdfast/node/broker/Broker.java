@@ -7,6 +7,7 @@ import io.holdfast.node.exchange.ExchangeServices;
 import io.holdfast.node.exchange.Topology;
 import io.holdfast.node.exchange.route.Routes;
 import io.holdfast.node.live.LiveBus;
+import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.pubsub.ApiCalls;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
@@ -36,6 +37,7 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
     private final Topology topology;
     private final ExchangeServices exchanges;
     private final Routes routes;
+    private final LogRelay relay;
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
     private final RepeatedTask periods;
     private final Topology.Listener listener = new Topology.Listener() {
@@ -53,7 +55,8 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
             NodeConsumers consumers,
             DeadLetterPublisher deadLetters) {}
 
-    public Broker(NodeContext node, Queues queues, Router router, LiveBus bus, ApiCalls calls) {
+    public Broker(
+            NodeContext node, Queues queues, Router router, LiveBus bus, ApiCalls calls, AppendValidator appends) {
         this.node = node;
         topology = queues.topology;
         exchanges = queues.exchanges;
@@ -69,7 +72,11 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
                 new NodeTransactions(node, calls, Timer.of(node.timer(), node.executor())),
                 new BrokerMetrics(node.metrics().registry()));
         queues.deadLetters.start(parts);
-        bus.tap(new SubjectTap(parts));
+        SubjectRoutes subjects = new SubjectRoutes(node.state(), parts.copies());
+        relay = new LogRelay(parts, subjects, appends);
+        router.serve(new SubjectQueues(parts, subjects, relay));
+        bus.tap(new SubjectTap(parts, subjects));
+        exchanges.beforeUnbinding(relay::awaitAll);
         exchanges.serve(new PublishOperation(parts));
         topology.listen(listener);
         periods = new RepeatedTask(this::nextPeriod, PERIOD_MS, node.executor(), node.timer());
@@ -128,6 +135,7 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
     @Override
     public void close() {
         periods.close();
+        relay.close();
         topology.unlisten(listener);
     }
 }

@@ -12,8 +12,8 @@ final class BrokerMetrics {
     /** Dead letters that no queue has taken. */
     final Counter unroutedDeadLetters;
 
-    final Counter fromSubjects;
-    final Counter lostFromSubjects;
+    private final Counter fromSubjects;
+    private final Counter lostFromSubjects;
 
     private final Counter stored;
     private final Counter unrouted;
@@ -29,6 +29,13 @@ final class BrokerMetrics {
         unroutedDeadLetters = registry.counter("holdfast.broker.dead.letters.unrouted");
         fromSubjects = registry.counter("holdfast.broker.from.subjects");
         lostFromSubjects = registry.counter("holdfast.broker.from.subjects.lost");
+    }
+
+    /** Counts a message of a subject that was due for bound queues. */
+    void fromSubject(Fate fate) {
+        if (fate != Fate.GONE) {
+            (fate == Fate.STORED ? fromSubjects : lostFromSubjects).inc();
+        }
     }
 
     /** Counts a message of a client. */

@@ -106,18 +106,32 @@ final class Copies {
         Made made = new Made(RecordConversion.toLog(MessageRecords.toRecord(message), nowMs), new ArrayList<>());
         add(made.copies, route.queues(), message, made.record, null, Duration.ZERO);
         if (!route.delayed().isEmpty()) {
-            long delayMs = delayMs(message.headers());
-            if (delayMs > DELAY_MAX.toMillis()) {
-                throw Refusal.invalid("set " + DELAY + " to at most " + DELAY_MAX.toDays() + " days, in milliseconds");
-            }
-            Message late = afterDelay(message, delayMs);
-            Record scheduled = MessageRecords.toRecord(late).toBuilder()
-                    .setDeliverAt(Headers.timestamp(nowMs + delayMs))
-                    .build();
-            LogRecord record = RecordConversion.toLog(scheduled, nowMs);
-            add(made.copies, route.delayed(), late, record, scheduled, Duration.ofMillis(delayMs));
+            Delayed late = delayed(message, nowMs);
+            add(
+                    made.copies,
+                    route.delayed(),
+                    late.message,
+                    RecordConversion.toLog(late.record, nowMs),
+                    late.record,
+                    late.delay);
         }
         return made;
+    }
+
+    /** A message as it arrives after its delay, and as a record with that time. */
+    record Delayed(Message message, Record record, Duration delay) {}
+
+    /** @throws Refusal if the delay is too long */
+    static Delayed delayed(Message message, long nowMs) {
+        long delayMs = delayMs(message.headers());
+        if (delayMs > DELAY_MAX.toMillis()) {
+            throw Refusal.invalid("set " + DELAY + " to at most " + DELAY_MAX.toDays() + " days, in milliseconds");
+        }
+        Message late = afterDelay(message, delayMs);
+        Record scheduled = MessageRecords.toRecord(late).toBuilder()
+                .setDeliverAt(Headers.timestamp(nowMs + delayMs))
+                .build();
+        return new Delayed(late, scheduled, Duration.ofMillis(delayMs));
     }
 
     /** The delay becomes negative, so that the message does not wait again when it is passed on. */

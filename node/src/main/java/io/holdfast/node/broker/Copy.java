@@ -5,9 +5,11 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.message.Message;
+import io.holdfast.node.router.FallbackTopic;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,13 @@ sealed interface Copy {
             @Nullable Record scheduled,
             @Nullable Runnable whenFull)
             implements Copy {
+        /** The fallback topic takes a message whether or not a session waits for it. So that copy does not make the message routed. */
+        Fate fate(PublishResult result) {
+            return !result.hasError() && subject != null && topic.getName().equals(FallbackTopic.NAME)
+                    ? Fate.GONE
+                    : Fate.of(result);
+        }
+
         /** The limit for a client's message. The leader allows a node more. */
         int bytesMax(Limits limits) {
             return MessageLimits.of(topic.getConfig(), limits).recordBytes();

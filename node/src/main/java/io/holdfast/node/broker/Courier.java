@@ -139,7 +139,7 @@ final class Courier {
                 if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
                     whenFull.run();
                 }
-                ended(Fate.of(result));
+                ended(copy.fate(result));
             });
         }
 

@@ -135,12 +135,13 @@ public final class Compactor implements AutoCloseable {
         };
     }
 
-    /** The first offset that at least one queue group of the topic still needs. */
+    /** The first offset that a queue group of the topic, or the relay to bound queues, still needs. */
     private long unsettled(TopicRow topic, PartitionReplica replica) {
         List<Long> groups = state.image().groups().of(topic.getName()).stream()
                 .map(GroupRow::getGroupId)
                 .toList();
-        return replica.queues().coordinator().views().needed(groups);
+        return Math.min(
+                replica.relay().needed(), replica.queues().coordinator().views().needed(groups));
     }
 
     private LastOffsets lastOffsets() {

@@ -15,6 +15,7 @@ import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Declares and deletes exchanges and bindings for all protocols, with the permissions that each step needs. Methods throw or fail with a
@@ -32,11 +34,17 @@ final class ExchangeChanges {
     private final AccessControl access;
     private final Topology topology;
     private final TopologyChanges changes;
+    private volatile Function<RequestContext, CompletableFuture<Void>> relayed =
+            context -> CompletableFuture.completedFuture(null);
 
     ExchangeChanges(NodeContext node, Topology topology) {
         this.access = node.access();
         this.topology = topology;
         this.changes = topology.changes();
+    }
+
+    void beforeUnbinding(Function<RequestContext, CompletableFuture<Void>> wait) {
+        relayed = wait;
     }
 
     CompletableFuture<Exchange> declare(RequestContext context, Exchange asked, boolean isPlanOnly) {
@@ -79,7 +87,7 @@ final class ExchangeChanges {
         DeclarationRules.checkNotDefault(name);
         DeclarationRules.checkNotReserved("exchange", name);
         access.check(context, "DeleteExchange", ExchangeAccess.exchange(ACTION_DELETE, namespace, name));
-        return changes.run(context, image -> {
+        return remove(context, !ifUnused && mayGetSubjects(namespace, name), image -> {
             Namespace found = Lookups.namespace(image, namespace);
             if (ifUnused && !found.bindingsFrom(name).isEmpty()) {
                 throw Refusal.of(
@@ -127,7 +135,9 @@ final class ExchangeChanges {
 
     CompletableFuture<Boolean> unbind(RequestContext context, Binding binding, long connection) {
         List<Need> needs = checked(context, "Unbind", binding);
-        return changes.run(context, image -> {
+        DeclaredQueue known = topology.queue(binding.getNamespace(), binding.getQueue());
+        boolean isDurable = binding.hasExchange() || (known != null && known.hasLogged());
+        return remove(context, isDurable && mayGetSubjects(binding.getNamespace(), binding.getSource()), image -> {
             Namespace namespace = Lookups.namespace(image, binding.getNamespace());
             DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
             if (queue != null && !topology.hosts().hasEnded(queue)) {
@@ -139,6 +149,19 @@ final class ExchangeChanges {
             audit(context, "Unbind", needs, namespace, binding);
             return Step.change(TopologyChanges.in(namespace.name()).setUnbind(binding));
         });
+    }
+
+    /** @param endsRelay whether records that are on their way from the log may need a binding that the plan removes */
+    private CompletableFuture<Boolean> remove(
+            RequestContext context, boolean endsRelay, Function<MetadataImage, Step<Boolean>> plan) {
+        return endsRelay
+                ? relayed.apply(context).thenCompose(ok -> changes.run(context, plan))
+                : changes.run(context, plan);
+    }
+
+    private boolean mayGetSubjects(String namespace, String exchange) {
+        Namespace root = namespace.equals(DeclaredNames.ROOT) ? topology.view().get(namespace) : null;
+        return root != null && (exchange.equals(ExchangeAccess.SUBJECTS) || root.isDestination(exchange));
     }
 
     private List<Need> checked(RequestContext context, String call, Binding binding) {

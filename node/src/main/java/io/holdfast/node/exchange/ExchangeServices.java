@@ -43,6 +43,11 @@ public final class ExchangeServices implements AutoCloseable {
         node.api().add(new ExchangeOperations(node, topology, exchanges, queues).service(publish));
     }
 
+    /** @param relayed completes when the acknowledged records of subjects have passed the bindings that they need */
+    public void beforeUnbinding(Function<RequestContext, CompletableFuture<Void>> relayed) {
+        exchanges.beforeUnbinding(relayed);
+    }
+
     /**
      * The session of a connection. Its owner must close it. Any known user may have one: each call checks its own permissions.
      *

@@ -51,7 +51,7 @@ final class Dispatcher {
         targets.remove(target);
     }
 
-    boolean publish(LiveMessage message, @Nullable Object sender) {
+    boolean publish(LiveMessage message, @Nullable Object sender, boolean isTaken) {
         metrics.in.inc();
         Delivery delivery = new Delivery(message, sender);
         // Before the search, so that a node whose interests become complete meanwhile is found by one of them.
@@ -61,7 +61,7 @@ final class Dispatcher {
         }
         delivery.toAll(targets.match(message.subject()));
         LiveTap listening = tap;
-        if (listening != null && listening.isListening() && listening.take(message, sender)) {
+        if (isTaken || (listening != null && listening.isListening() && listening.take(message))) {
             delivery.taken++;
         }
         boolean needsResponder = delivery.taken == 0

@@ -128,7 +128,12 @@ public final class LiveBus {
      * @return false if no subscriber is interested
      */
     public boolean publish(LiveMessage message, @Nullable Object sender) {
-        return dispatcher.publish(message, sender);
+        return publish(message, sender, false);
+    }
+
+    /** @param isTaken whether a queue gets the message, so that a request does not lack responders */
+    public boolean publish(LiveMessage message, @Nullable Object sender, boolean isTaken) {
+        return dispatcher.publish(message, sender, isTaken);
     }
 
     /**

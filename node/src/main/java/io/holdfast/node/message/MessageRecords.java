@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Stores a message as a record that clients of all protocols can read, and reads any record as a message. See docs/formats/messages.md. */
 public final class MessageRecords {
     private static final String RESERVED = HeaderNames.RESERVED_PREFIX;
-    private static final String EXCHANGE = "holdfast-exchange";
+    public static final String EXCHANGE = "holdfast-exchange";
     private static final String ROUTING_KEY = "holdfast-routing-key";
     private static final String TYPES = "holdfast-header-types";
     /** Precedes the name of a header that would otherwise have an effect, or look like a property. */

@@ -1,11 +1,13 @@
 package io.holdfast.node.metadata;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.consensus.partition.NewRecords;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.TopicRow;
@@ -176,12 +178,22 @@ public final class ClusterState {
     }
 
     public void addReplica(GroupId group, PartitionReplica replica) {
+        replica.relay().setScope(() -> relayScope(group.topicId()));
         synchronized (this) {
             replica.newRecords().watch(recordsWatcher);
             replicas.put(group, replica);
         }
         damaged.remove(group);
         changed();
+    }
+
+    private ReplicaRelay.Scope relayScope(long topicId) {
+        MetadataImage known = image;
+        TopicRow topic = known.topic(topicId);
+        if (topic == null || !known.supports(FeatureLevel.THIRD)) {
+            return ReplicaRelay.Scope.NONE;
+        }
+        return topic.getConfig().getSubjectsCount() > 0 ? ReplicaRelay.Scope.ALL : ReplicaRelay.Scope.OUTBOXES;
     }
 
     public void removeReplica(GroupId group) {

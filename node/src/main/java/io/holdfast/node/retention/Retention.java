@@ -96,7 +96,7 @@ public final class Retention implements AutoCloseable {
 
     private Candidate look(TopicRow topic, PartitionReplica replica) {
         TopicConfig config = topic.getConfig();
-        boolean rejects = config.getRejectWhenFull() || config.getProtectUnsettled();
+        boolean rejects = config.getRejectWhenFull() || config.getProtectUnsettled() || isHeldByRelay(replica);
         replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
         long limit = replica.log().startOffset();
         if (config.hasRetainFor()) {
@@ -113,6 +113,12 @@ public final class Retention implements AutoCloseable {
                 ? OptionalLong.empty()
                 : OptionalLong.of(replica.queues().coordinator().views().needed(groups));
         return new Candidate(config, replica, Math.max(limit, bySize), bySize, groups, settled);
+    }
+
+    /** Whether the oldest record waits for a bound queue that does not take it. */
+    private static boolean isHeldByRelay(PartitionReplica replica) {
+        return replica.relay().isBlocked()
+                && replica.relay().needed() <= replica.log().startOffset();
     }
 
     /** Aborted records alone fill no partition: consumer groups move past them only with a later record. */
@@ -159,7 +165,8 @@ public final class Retention implements AutoCloseable {
         PartitionReplica replica = candidate.replica;
         long start = replica.log().startOffset();
         long sparedFrom = candidate.config.getProtectUnsettled() ? 0 : candidate.bySize;
-        long before = Math.min(beforeOffset, replica.stableOffset());
+        long before = Math.min(
+                beforeOffset, Math.min(replica.stableOffset(), replica.relay().needed()));
         if (before > start) {
             before = Math.min(before, Math.max(sparedFrom, neededBySnapshots(replica)));
         }

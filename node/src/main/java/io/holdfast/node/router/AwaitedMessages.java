@@ -35,16 +35,31 @@ final class AwaitedMessages {
     private final RouterSession sender;
     private final Destinations destinations;
     private final SessionWrites writes;
-    private volatile CompletableFuture<?> lastBegun = AT_ONCE;
+    private final SessionStores stores;
 
     /** @param stored {@code api} as its home would store it */
-    private record Message(Subject subject, @Nullable Subject replyTo, Record api, LogRecord stored) {}
+    private record Message(Subject subject, @Nullable Subject replyTo, Record api, LogRecord stored) {
+        /** A request or its reply. Its caller is present, and waits for the reply, not for an acknowledgement. */
+        boolean isOfCall() {
+            return subject.isInbox() || (replyTo != null && replyTo.isInbox());
+        }
 
-    AwaitedMessages(Router router, RouterSession sender, Destinations destinations, SessionWrites writes) {
+        LiveMessage live(@Nullable String topic) {
+            return new LiveMessage(subject, replyTo, RecordSubjects.without(stored), topic, Origin.PUBLISHER);
+        }
+    }
+
+    AwaitedMessages(
+            Router router,
+            RouterSession sender,
+            Destinations destinations,
+            SessionWrites writes,
+            SessionStores stores) {
         this.router = router;
         this.sender = sender;
         this.destinations = destinations;
         this.writes = writes;
+        this.stores = stores;
     }
 
     /** See {@link RouterSession#publishAwaited}. */
@@ -57,17 +72,10 @@ final class AwaitedMessages {
         } catch (Refusal refusal) {
             return CompletableFuture.completedFuture(refused(refusal));
         }
-        CompletableFuture<CompletableFuture<MessageResult>> begun = lastBegun
-                .thenCompose(earlier -> ready)
-                .thenApply(ok -> begin(message))
-                .exceptionally(failure -> CompletableFuture.completedFuture(refused(failure)));
-        lastBegun = begun;
-        return begun.thenCompose(result -> result);
-    }
-
-    /** Completes when each message so far is delivered, refused, or on its way to its home. */
-    CompletableFuture<?> begun() {
-        return lastBegun;
+        CompletableFuture<MessageResult> result =
+                stores.inOrder(ready, () -> begin(message)).exceptionally(AwaitedMessages::refused);
+        writes.await(result);
+        return result;
     }
 
     private static Message parse(Record record) {
@@ -103,8 +111,10 @@ final class AwaitedMessages {
         int bytes = destination.checkSize(hasHome ? message.stored : RecordSubjects.without(message.stored));
         CompletableFuture<Void> turn =
                 destination.limited() == null ? AT_ONCE : router.rates.admitMessage(context, bytes);
-        boolean isReply = message.subject.tokens().get(0).equals(Subject.INBOX);
-        return hasHome || isReply ? turn : turn.thenCompose(ok -> router.recentMetadata.ensure());
+        if (hasHome || !message.isOfCall()) {
+            return turn.thenCompose(ok -> router.recentMetadata.prove());
+        }
+        return message.subject.isInbox() ? turn : turn.thenCompose(ok -> router.recentMetadata.ensure());
     }
 
     /** Decides again, because the metadata may have changed while the message waited. */
@@ -112,23 +122,25 @@ final class AwaitedMessages {
         Destination destination = destinations.decide(message.subject);
         TopicRow home = destination.home();
         boolean isScheduled = message.api.hasDeliverAt();
-        if (home == null) {
-            if (isScheduled) {
-                throw Refusal.invalid("remove deliver_at, or list the subject in a topic: '" + message.subject
-                        + "' has no home that could keep the message");
-            }
-            deliver(message, null);
-            return CompletableFuture.completedFuture(MessageResult.getDefaultInstance());
+        if (home == null && isScheduled) {
+            throw Refusal.invalid("remove deliver_at, or list the subject in a topic: '" + message.subject
+                    + "' has no home that could keep the message");
         }
-        CompletableFuture<MessageResult> answer = new CompletableFuture<>();
-        writes.add(home, message.subject, message.stored, isScheduled ? message.api : null, result -> {
+        TopicRow topic = home != null || message.isOfCall()
+                ? home
+                : FallbackTopic.forSessions(router.node.state().image(), message.subject);
+        if (topic == null) {
+            return deliver(message.live(null), false).thenApply(ok -> MessageResult.getDefaultInstance());
+        }
+        CompletableFuture<PublishResult> stored = new CompletableFuture<>();
+        CompletableFuture<MessageResult> answer = stored.thenCompose(result -> {
             // A repeated batch is a duplicate too, but of itself.
-            boolean isDuplicate = result.getDuplicate() && isKnownById(home, message.stored);
-            if (!result.hasError() && !isDuplicate && !isScheduled) {
-                deliver(message, home.getName());
-            }
-            answer.complete(result(home, result, isDuplicate));
+            boolean isDuplicate = result.getDuplicate() && isKnownById(topic, message.stored);
+            CompletableFuture<Void> delivered =
+                    result.hasError() || isScheduled ? AT_ONCE : deliver(message.live(topic.getName()), isDuplicate);
+            return delivered.thenApply(ok -> result(home, result, isDuplicate));
         });
+        writes.add(topic, message.subject, message.stored, isScheduled ? message.api : null, stored::complete);
         return answer;
     }
 
@@ -137,14 +149,25 @@ final class AwaitedMessages {
                 && record.headers().stream().anyMatch(header -> header.name().equals(HeaderNames.MESSAGE_ID));
     }
 
-    private void deliver(Message message, @Nullable String home) {
-        LogRecord record = RecordSubjects.without(message.stored);
-        router.bus.publish(new LiveMessage(message.subject, message.replyTo, record, home, Origin.PUBLISHER), sender);
+    /** Queues get a duplicate too, because the first attempt may have ended before they had the message. */
+    private CompletableFuture<Void> deliver(LiveMessage live, boolean isDuplicate) {
+        boolean hasQueues = stores.hasQueues(live);
+        if (!isDuplicate) {
+            router.bus.publish(live, sender, hasQueues);
+        }
+        return hasQueues
+                ? stores.toQueues(live).exceptionally(failure -> {
+                    throw Errors.refusal(failure).withUnknownOutcome();
+                })
+                : AT_ONCE;
     }
 
-    private static MessageResult result(TopicRow home, PublishResult result, boolean isDuplicate) {
+    private static MessageResult result(@Nullable TopicRow home, PublishResult result, boolean isDuplicate) {
         if (result.hasError()) {
             return MessageResult.newBuilder().setError(result.getError()).build();
+        }
+        if (home == null) {
+            return MessageResult.getDefaultInstance();
         }
         StoredAt.Builder place = StoredAt.newBuilder()
                 .setTopic(home.getName())

@@ -70,6 +70,11 @@ final class Destinations {
         return known;
     }
 
+    /** Whether the metadata are still those of the last call of {@link #of}. */
+    boolean areCurrent() {
+        return image == state.image();
+    }
+
     /**
      * Any thread.
      *

@@ -35,6 +35,14 @@ public final class FallbackTopic {
         return image.topic(NAME);
     }
 
+    /**
+     * The topic that keeps an acknowledged message of another protocol than MQTT, if its subject has no home. Null if no stored session can
+     * wait for it: the first subscription at QoS 1 or 2 creates the topic, and replies go only to a caller that is present.
+     */
+    public static @Nullable TopicRow forSessions(MetadataImage image, Subject subject) {
+        return subject.isInbox() ? null : of(image);
+    }
+
     /** Creates the topic if it does not exist. */
     public CompletableFuture<TopicRow> ensure() {
         return topic.ensure();

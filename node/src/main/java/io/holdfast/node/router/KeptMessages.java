@@ -4,7 +4,6 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.node.log.MessageLimits;
-import io.holdfast.node.request.Errors;
 import io.holdfast.node.router.Destinations.Destination;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
@@ -21,13 +20,21 @@ public final class KeptMessages {
     private final RouterSession sender;
     private final Destinations destinations;
     private final SessionWrites writes;
+    private final SessionStores stores;
     private final Pauses pauses;
 
-    KeptMessages(Router router, RouterSession sender, Destinations destinations, SessionWrites writes, Pauses pauses) {
+    KeptMessages(
+            Router router,
+            RouterSession sender,
+            Destinations destinations,
+            SessionWrites writes,
+            SessionStores stores,
+            Pauses pauses) {
         this.router = router;
         this.sender = sender;
         this.destinations = destinations;
         this.writes = writes;
+        this.stores = stores;
         this.pauses = pauses;
     }
 
@@ -60,28 +67,20 @@ public final class KeptMessages {
     }
 
     /**
-     * Stores a checked message after the earlier ones, and then delivers it live. Throws a refusal if the node stops or has no memory left.
+     * Stores a checked message after the earlier ones, in the topic and in its bound queues. Live subscribers get it when the topic has it.
      *
      * @param topic from {@link FallbackTopic#topicOf}
      */
     public CompletableFuture<Void> store(LiveMessage message, TopicRow topic) {
         Subject subject = message.subject();
         LogRecord record = RecordSubjects.with(message.record(), subject, message.replyTo());
-        CompletableFuture<Void> stored = new CompletableFuture<>();
-        writes.add(topic, subject, record, null, result -> {
-            if (result.hasError()) {
-                stored.completeExceptionally(Errors.refusal(result.getError()));
-                return;
-            }
-            try {
-                router.bus.publish(
-                        new LiveMessage(
-                                subject, message.replyTo(), message.record(), topic.getName(), Origin.PUBLISHER),
-                        sender);
-            } finally {
-                stored.complete(null);
-            }
-        });
+        LiveMessage live =
+                new LiveMessage(subject, message.replyTo(), message.record(), topic.getName(), Origin.PUBLISHER);
+        CompletableFuture<Void> stored = stores.inOrder(
+                CompletableFuture.completedFuture(null),
+                () -> stores.toAll(
+                        live, topic, record, stores.hasQueues(live), () -> router.bus.publish(live, sender)));
+        writes.await(stored);
         pauses.forMemory(writes.room());
         return stored;
     }

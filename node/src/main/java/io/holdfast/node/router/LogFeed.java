@@ -9,13 +9,12 @@ import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.record.LogRecord;
-import io.holdfast.record.RecordBatch;
-import io.holdfast.storage.log.LogSlice;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -25,15 +24,23 @@ import java.util.function.LongSupplier;
 final class LogFeed implements NewRecords.Watcher, AutoCloseable {
     private final ClusterState state;
     private final LiveBus bus;
+    private final Consumer<PartitionReplica> relay;
     private final RouterMetrics metrics;
     private final Executor executor;
     private final LongSupplier nanos;
     private final WantedTopics wanted;
     private final Map<PartitionReplica, PartitionFeed> feeds = new ConcurrentHashMap<>();
 
-    LogFeed(ClusterState state, LiveBus bus, RouterMetrics metrics, Executor executor, LongSupplier nanos) {
+    LogFeed(
+            ClusterState state,
+            LiveBus bus,
+            Consumer<PartitionReplica> relay,
+            RouterMetrics metrics,
+            Executor executor,
+            LongSupplier nanos) {
         this.state = state;
         this.bus = bus;
+        this.relay = relay;
         this.metrics = metrics;
         this.executor = executor;
         this.nanos = nanos;
@@ -52,6 +59,11 @@ final class LogFeed implements NewRecords.Watcher, AutoCloseable {
         feeds.computeIfAbsent(
                         replica, key -> new PartitionFeed(new ReplicaSource(key), metrics.skipped, executor, nanos))
                 .add(fromOffset, untilOffset);
+    }
+
+    @Override
+    public void appendedForRelay(PartitionReplica replica) {
+        relay.accept(replica);
     }
 
     void forgetRemovedReplicas() {
@@ -82,7 +94,6 @@ final class LogFeed implements NewRecords.Watcher, AutoCloseable {
     }
 
     private final class ReplicaSource implements PartitionFeed.Source {
-        private static final int READ_BYTES_MAX = 256 << 10;
 
         private final PartitionReplica replica;
 
@@ -103,18 +114,7 @@ final class LogFeed implements NewRecords.Watcher, AutoCloseable {
         @Override
         public long deliver(long from, long until) {
             long topicId = replica.group().group().topicId();
-            LogSlice slice = replica.log().read(from, until, READ_BYTES_MAX);
-            for (LogSlice.Part part : slice.parts()) {
-                RecordBatch batch = new RecordBatch(part.bytes());
-                long first = Math.max(from, part.entry().baseOffset());
-                batch.forEachStored(part.entry().skippedRecords(), (offsetDelta, record) -> {
-                    long offset = batch.baseOffset() + offsetDelta;
-                    if (offset >= first && offset < until) {
-                        LogFeed.this.deliver(topicId, record);
-                    }
-                });
-            }
-            return Math.min(until, slice.nextOffset());
+            return ReplicaRecords.read(replica, from, until, (record, offset) -> LogFeed.this.deliver(topicId, record));
         }
     }
 }

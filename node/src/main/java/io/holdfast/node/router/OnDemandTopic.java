@@ -21,6 +21,7 @@ public final class OnDemandTopic {
     private final String name;
     private final TopicConfig config;
     private final SharedCall<TopicRow> creations = new SharedCall<>(() -> GrpcFutures.outsideRequest(this::create));
+    private volatile long ensuredId;
 
     public OnDemandTopic(NodeContext node, String name, TopicConfig config) {
         this.node = node;
@@ -33,10 +34,12 @@ public final class OnDemandTopic {
         return node.state().image().topic(name);
     }
 
-    /** Completes when the topic exists, and this node knows it. */
+    /** Completes when the topic exists, and no node routes messages without knowing it. */
     public CompletableFuture<TopicRow> ensure() {
         TopicRow known = find();
-        return known == null ? creations.ask() : CompletableFuture.completedFuture(known);
+        return known == null || known.getTopicId() != ensuredId
+                ? creations.ask()
+                : CompletableFuture.completedFuture(known);
     }
 
     private CompletableFuture<TopicRow> create() {
@@ -44,6 +47,7 @@ public final class OnDemandTopic {
                 .getOrCreateTopic(name, this::plan, TIMEOUT)
                 .thenCompose(topic -> node.metadata().current(TIMEOUT).thenApply(image -> {
                     node.state().publish(image);
+                    ensuredId = topic.getTopicId();
                     return node.state().topic(name);
                 }));
     }

@@ -61,7 +61,7 @@ final class Pauses {
         return both(both(both(null, forMemory), forLimits), forSubscribers);
     }
 
-    private static @Nullable CompletableFuture<Void> both(
+    static @Nullable CompletableFuture<Void> both(
             @Nullable CompletableFuture<Void> others, @Nullable CompletableFuture<Void> reason) {
         if (!holds(reason)) {
             return others;

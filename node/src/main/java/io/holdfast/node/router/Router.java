@@ -3,6 +3,7 @@ package io.holdfast.node.router;
 import com.codahale.metrics.Gauge;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.log.LogServices;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,7 @@ public final class Router implements AutoCloseable {
     private final Runnable watcher = this::checkIfUsersChanged;
     private volatile Object checkedUsers;
     private volatile boolean isDraining;
+    private volatile @Nullable BoundQueues queues;
 
     public Router(NodeContext node, LiveBus bus, UserRates rates, LogServices log) {
         this(
@@ -91,7 +94,7 @@ public final class Router implements AutoCloseable {
         node.metrics().registry().register("holdfast.router.unstored.bytes", (Gauge<Long>) writer::bytes);
         recentMetadata = new RecentMetadata(lease, timer::nanoTime);
         fallback = new FallbackTopic(node, recentMetadata);
-        feed = new LogFeed(state, bus, metrics, node.executor(), timer::nanoTime);
+        feed = new LogFeed(state, bus, this::relay, metrics, node.executor(), timer::nanoTime);
         checkedUsers = state.image().users();
         state.watch(watcher);
         periods = new RepeatedTask(this::nextPeriod, PERIOD_MS, node.executor(), node.timer());
@@ -114,6 +117,30 @@ public final class Router implements AutoCloseable {
     /** The largest message without a home, as {@link io.holdfast.record.LogRecord#sizeInBytes} counts. A home has its own limit. */
     public int messageBytesMax() {
         return node.config().limits().recordBytesMax();
+    }
+
+    /** The broker starts after the router, which takes no messages until then. */
+    public void serve(BoundQueues bound) {
+        queues = bound;
+    }
+
+    /** @throws Refusal if the broker has not started yet */
+    public BoundQueues queues() {
+        BoundQueues bound = queues;
+        if (bound == null) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: the node is starting",
+                    Duration.ofMillis(100));
+        }
+        return bound;
+    }
+
+    /** A broker that starts later finds the records by itself. */
+    private void relay(PartitionReplica replica) {
+        if (queues != null) {
+            queues().relay(replica);
+        }
     }
 
     public RecentMetadata recentMetadata() {

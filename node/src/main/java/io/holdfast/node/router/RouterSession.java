@@ -7,13 +7,13 @@ import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.node.live.LiveReceiver;
 import io.holdfast.node.live.PausableSender;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.router.Destinations.Destination;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
-import io.holdfast.v1.ItemError;
 import io.holdfast.v1.MessageResult;
 import io.holdfast.v1.Record;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +31,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     private final Listener listener;
     private final Destinations destinations;
     private final SessionWrites writes;
+    private final SessionStores stores;
     private final AwaitedMessages awaited;
     private final SessionSubscriptions subscriptions;
     private final Pauses pauses;
@@ -40,7 +41,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         /** For a session that awaits all its messages. */
         Listener NONE = (subject, why) -> {};
 
-        /** The home has refused a message, or has not confirmed it. Any thread, also after the session is closed; must not block. */
+        /** The home or a bound queue has refused a message, or has not confirmed it. Any thread, also after the session is closed; must not block. */
         void notStored(Subject subject, Refusal why);
     }
 
@@ -52,13 +53,14 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         destinations = new Destinations(router, access);
         writes = new SessionWrites(router.writer, router.metrics);
         pauses = new Pauses(router, contexts);
-        awaited = new AwaitedMessages(router, this, destinations, writes);
+        stores = new SessionStores(router, writes);
+        awaited = new AwaitedMessages(router, this, destinations, writes, stores);
         subscriptions = new SessionSubscriptions(router, access);
     }
 
     /**
-     * Delivers a message live, and then stores it in its home, if it has one. Headers cannot set its subject or reply subject. Ask {@link
-     * #pause()} afterwards.
+     * Delivers a message live, and stores it in its home and its bound queues. Headers cannot set its subject or reply subject. Ask
+     * {@link #pause()} afterwards.
      *
      * @throws Refusal if the message is neither delivered nor stored
      */
@@ -67,40 +69,54 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         Destination destination = destinations.of(subject);
         TopicRow home = destination.home();
         LogRecord record = RecordSubjects.without(message.record());
-        int bytes = home == null ? destination.checkSize(record) : store(message, home, destination);
+        LogRecord stored = home == null ? record : RecordSubjects.with(record, subject, message.replyTo());
+        int bytes = destination.checkSize(stored);
+        LiveMessage live = home == null && record == message.record()
+                ? message
+                : new LiveMessage(
+                        subject, message.replyTo(), record, home == null ? null : home.getName(), Origin.PUBLISHER);
+        boolean hasQueues = stores.hasQueues(live);
+        boolean isDurable = home != null || hasQueues;
+        if (isDurable || !subject.isInbox()) {
+            CompletableFuture<Void> sure = isDurable ? router.recentMetadata.prove() : router.recentMetadata.ensure();
+            if (!stores.isReady(sure) || !destinations.areCurrent()) {
+                storeWhenSure(live, sure, isDurable);
+            } else if (isDurable) {
+                report(subject, stores.toAll(live, home, stored, hasQueues, () -> {}));
+            }
+        }
         pauses.count(destination.limited(), bytes);
-        router.bus.publish(
-                home == null && record == message.record()
-                        ? message
-                        : new LiveMessage(
-                                subject,
-                                message.replyTo(),
-                                record,
-                                home == null ? null : home.getName(),
-                                Origin.PUBLISHER),
-                this);
+        router.bus.publish(live, this, hasQueues);
     }
 
-    /** Returns the size of the record. */
-    private int store(LiveMessage message, TopicRow home, Destination destination) {
-        Subject subject = message.subject();
-        LogRecord record = RecordSubjects.with(message.record(), subject, message.replyTo());
-        int bytes = destination.checkSize(record);
-        writes.add(home, subject, record, null, result -> {
-            if (result.hasError()) {
-                ItemError error = result.getError();
-                listener.notStored(
-                        subject,
-                        new Refusal(
-                                error.getReason(),
-                                error.getOutcome(),
-                                error.getMessage(),
-                                null,
-                                error.getMetadataMap()));
+    /** Live subscribers do not wait for this. The node may learn of a home or a queue meanwhile. */
+    private void storeWhenSure(LiveMessage live, CompletableFuture<Void> sure, boolean isDurable) {
+        Subject subject = live.subject();
+        Supplier<CompletableFuture<Void>> store = () -> {
+            TopicRow home = destinations.decide(subject).home();
+            return stores.toAll(
+                    live,
+                    home,
+                    RecordSubjects.with(live.record(), subject, live.replyTo()),
+                    stores.hasQueues(live),
+                    () -> {});
+        };
+        try {
+            report(subject, writes.hold(live.record(), () -> stores.inOrder(sure, store)));
+        } catch (Refusal stoppingOrFull) {
+            if (isDurable) {
+                throw stoppingOrFull;
             }
-        });
+        }
+    }
+
+    private void report(Subject subject, CompletableFuture<Void> stored) {
+        writes.await(stored.whenComplete((ok, failure) -> {
+            if (failure != null) {
+                listener.notStored(subject, Errors.refusal(failure));
+            }
+        }));
         pauses.forMemory(writes.room());
-        return bytes;
     }
 
     /**
@@ -108,7 +124,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
      * yet, the user has exceeded a limit, or a subscriber is behind. The future never fails.
      */
     public @Nullable CompletableFuture<Void> pause() {
-        return pauses.all();
+        return Pauses.both(pauses.all(), stores.pause());
     }
 
     /** For the bus. */
@@ -118,7 +134,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     }
 
     /**
-     * Stores a message in its home, if it has one, and then delivers it live. Messages begin in the order of the calls. The future never
+     * Stores a message in all its durable destinations, and delivers it live. Messages begin in the order of the calls. The future never
      * fails: a refusal is the error of the result.
      */
     public CompletableFuture<MessageResult> publishAwaited(Record record) {
@@ -130,7 +146,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
 
     /** For messages that must be stored even if their subject has no home. */
     public KeptMessages kept() {
-        return new KeptMessages(router, this, destinations, writes, pauses);
+        return new KeptMessages(router, this, destinations, writes, stores, pauses);
     }
 
     /**
@@ -151,7 +167,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
 
     /** Completes when every reachable node knows the subscriptions so far, and the messages so far are stored or reported. Never fails. */
     public CompletableFuture<Void> synced() {
-        return CompletableFuture.allOf(router.bus.announced(), awaited.begun().thenCompose(ok -> writes.stored()));
+        return CompletableFuture.allOf(router.bus.announced(), writes.stored());
     }
 
     /** Ends the subscriptions. Messages that were accepted are still stored. */

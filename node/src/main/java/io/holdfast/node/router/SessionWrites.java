@@ -96,6 +96,19 @@ final class SessionWrites {
         });
     }
 
+    /** Makes {@link #stored} wait for further work on a message. */
+    void await(CompletableFuture<?> work) {
+        if (work.isDone()) {
+            return;
+        }
+        Round mine;
+        synchronized (this) {
+            mine = round;
+            mine.open++;
+        }
+        work.whenComplete((ok, failure) -> ended(mine, 0));
+    }
+
     private static int size(LogRecord record) {
         return (int) record.sizeInBytes()
                 + MESSAGE_BYTES

@@ -54,8 +54,12 @@ final class RouterScene {
     final List<String> audited = new ArrayList<>();
     final List<CompletableFuture<Void>> refreshes = new ArrayList<>();
     final List<String> notStored = new ArrayList<>();
+    final FakeQueues queues = new FakeQueues();
     final LiveBus bus;
     final Router router;
+
+    /** Whether the test completes the {@link #refreshes} itself. */
+    boolean isCutOff;
 
     private MetadataImage image = MetadataImage.EMPTY;
     private long index;
@@ -90,9 +94,12 @@ final class RouterScene {
                 log,
                 () -> {
                     refreshes.add(new CompletableFuture<>());
-                    return refreshes.get(refreshes.size() - 1).thenApply(ok -> true);
+                    return isCutOff
+                            ? refreshes.get(refreshes.size() - 1).thenApply(ok -> true)
+                            : CompletableFuture.completedFuture(true);
                 },
                 time);
+        router.serve(queues);
         apply(MetadataCommand.newBuilder()
                 .setRegisterNode(RegisterNodeCommand.newBuilder()
                         .setNode(NodeRow.newBuilder().setNodeId(1).setFeatureLevel(FeatureLevel.SECOND))));

@@ -202,6 +202,7 @@ class RouterTest {
 
     @Test
     void shouldRefreshOldMetadataBeforeItSaysThatASubjectHasNoHome() {
+        scene.isCutOff = true;
         CompletableFuture<MessageResult> result = awaited(record("weather.eu", "1"));
         awaited(record("orders.eu", "2"));
         scene.createTopic("weather", "weather.*");
@@ -218,14 +219,51 @@ class RouterTest {
     }
 
     @Test
-    void shouldDeliverAwaitedMessagesWithoutAMajority() {
-        awaited(record("news", "1"));
+    void shouldDeliverLiveMessagesAndRequestsWithoutAMajority() {
+        scene.isCutOff = true;
+        session.publish(message("news", "1"));
+        assertThat(inbox.values()).containsExactly("1");
+        awaited(record("news", "2").setReplyTo("_INBOX.a"));
 
-        scene.refreshes.get(0).completeExceptionally(FakeHomeLog.NO_ANSWER);
+        failRefreshes();
         scene.time.pass(MetadataLeases.DURATION);
-        awaited(record("news", "2"));
+        awaited(record("news", "3").setReplyTo("_INBOX.a"));
 
-        assertThat(inbox.values()).containsExactly("1", "2");
+        assertThat(inbox.values()).containsExactly("1", "2", "3");
+        assertThat(session.synced()).isCompleted();
+        assertThat(scene.notStored).isEmpty();
+    }
+
+    @Test
+    void shouldAcknowledgeNothingWhileItCannotKnowAllDestinations() {
+        scene.isCutOff = true;
+        CompletableFuture<MessageResult> result = awaited(record("news", "1"));
+        session.publish(message("orders.eu", "2"));
+
+        failRefreshes();
+
+        assertThat(result.getNow(null).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE);
+        assertThat(scene.notStored).singleElement().asString().contains("no majority");
+    }
+
+    @Test
+    void shouldSyncOnlyWhenAQueueOfWhichItLearnsLateHasTheMessage() {
+        scene.isCutOff = true;
+        session.publish(message("news", "1"));
+        CompletableFuture<Void> synced = session.synced();
+
+        scene.queues.subjects.add("news");
+        scene.refreshes.get(0).complete(null);
+
+        assertThat(synced).isNotDone();
+        scene.queues.sent.get(0).complete(null);
+        assertThat(synced).isCompleted();
+    }
+
+    private void failRefreshes() {
+        for (int i = 0; i < scene.refreshes.size(); i++) {
+            scene.refreshes.get(i).completeExceptionally(FakeHomeLog.NO_ANSWER);
+        }
     }
 
     @Test

@@ -67,7 +67,7 @@ public final class Routes {
                 queues.add(queue);
             }
         }
-        return new Route(queues, List.of(), false);
+        return new Route(queues, List.of(), false, false);
     }
 
     /** Frees the memory of removed bindings, also if their exchange gets no further message. */
@@ -155,7 +155,10 @@ public final class Routes {
                     return null;
                 }
             }
-            return new Route(atOnce, found, reachesSubjects);
+            boolean reachesThemLater = !reachesSubjects
+                    && !delaying.isEmpty()
+                    && seenExchanges.stream().anyMatch(name -> ExchangeAccess.isOfSubjects(namespace.name(), name));
+            return new Route(atOnce, found, reachesSubjects, reachesThemLater);
         }
 
         private void reach(String name) {

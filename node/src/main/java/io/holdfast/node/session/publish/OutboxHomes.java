@@ -1,7 +1,9 @@
 package io.holdfast.node.session.publish;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.SessionMessage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveBus;
@@ -22,6 +24,7 @@ import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredAt;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /** Gives wills and messages of QoS 2 the same way as other messages, when the shard of their session publishes them. Any thread. */
 public final class OutboxHomes implements MessageHomes {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** The relay goes on after it, so a slow queue need not hold up the outbox. */
+    private static final Duration QUEUES_PATIENCE = Duration.ofSeconds(2);
 
     private final NodeContext node;
     private final Publishing publishing;
@@ -90,15 +96,25 @@ public final class OutboxHomes implements MessageHomes {
     @Override
     public CompletableFuture<Void> published(SessionMessage message, @Nullable StoredAt at) {
         LogRecord stored = stored(message);
-        bus.publish(
-                new LiveMessage(
-                        Subject.parse(message.getRecord().getSubject()),
-                        RecordSubjects.replyTo(stored.headers()),
-                        RecordSubjects.without(stored),
-                        at == null ? null : at.getTopic(),
-                        Origin.PUBLISHER),
-                null);
-        return DONE;
+        LiveMessage live = new LiveMessage(
+                Subject.parse(message.getRecord().getSubject()),
+                RecordSubjects.replyTo(stored.headers()),
+                RecordSubjects.without(stored),
+                at == null ? null : at.getTopic(),
+                Origin.PUBLISHER);
+        bus.publish(live, null);
+        boolean isRelayed = at != null && node.state().image().supports(FeatureLevel.THIRD);
+        return isRelayed || !publishing.queues().want(live)
+                ? DONE
+                : publishing.queues().open().send(live);
+    }
+
+    @Override
+    public CompletableFuture<Void> queued(GroupId partition) {
+        return publishing
+                .queues()
+                .relayed(node.ownRequest().withDeadline(QUEUES_PATIENCE), partition)
+                .exceptionally(late -> null);
     }
 
     private static LogRecord stored(SessionMessage message) {

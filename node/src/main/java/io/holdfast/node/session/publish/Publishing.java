@@ -6,6 +6,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.retained.RetainedMessages;
 import io.holdfast.node.retained.RetainedMessages.Turn;
+import io.holdfast.node.router.BoundQueues;
 import io.holdfast.node.router.Router;
 import io.holdfast.node.router.RouterSession;
 import io.holdfast.node.session.client.PublishMarks;
@@ -46,6 +47,10 @@ public final class Publishing {
         try (RouterSession session = router.open(() -> context, RouterSession.Listener.NONE)) {
             session.kept().check(subject, stored);
         }
+    }
+
+    BoundQueues queues() {
+        return router.queues();
     }
 
     CompletableFuture<TopicRow> topicOf(Subject subject) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.session.store;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.SessionMessage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.session.client.Publication;
@@ -18,6 +19,11 @@ public interface MessageHomes {
      * is not temporary drops the message.
      */
     CompletableFuture<@Nullable TopicRow> home(SessionMessage message);
+
+    /** Gives the messages that a partition has just stored some time to reach their bound queues. The future never fails. */
+    default CompletableFuture<Void> queued(GroupId partition) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /**
      * Delivers a message live, after the append. It is repeated after a temporary failure, and by a new leader of the shard.

@@ -1,6 +1,7 @@
 package io.holdfast.node.session.store;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.session.Destinations;
 import io.holdfast.internal.v1.SessionMessage;
 import io.holdfast.internal.v1.TopicRow;
@@ -43,13 +44,14 @@ final class OutboxDestinations implements Destinations {
         return refusing(() -> log.publish(
                         node.ownRequest().withDeadline(ATTEMPT),
                         batch.toBuilder().setTopic(name(batch)).build())
-                .thenApply(response -> {
+                .thenCompose(response -> {
                     for (PublishResult result : response.getResultsList()) {
                         if (result.hasError()) { // the partition has taken the records one by one
                             throw Errors.refusal(result.getError()).withUnknownOutcome();
                         }
                     }
-                    return response.getResultsList();
+                    return homes.queued(GroupId.ofPartition(batch.getTopicId(), batch.getPartition()))
+                            .thenApply(ok -> response.getResultsList());
                 }));
     }
 

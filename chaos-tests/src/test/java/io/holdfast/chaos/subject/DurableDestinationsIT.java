@@ -1,0 +1,286 @@
+package io.holdfast.chaos.subject;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.AMQP.BasicProperties;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.GetResponse;
+import io.holdfast.chaos.AmqpClients;
+import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.NatsClients;
+import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.session.Device;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Message;
+import io.holdfast.client.Position;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.client.Transaction;
+import io.nats.client.Connection;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An acknowledgement of any protocol covers the bound queues and the stored sessions of the others. */
+@Tag("both-engines")
+class DurableDestinationsIT {
+    private static final String SUBJECTS = "amq.topic";
+    private static final Map<String, Object> ROOM_FOR_ONE = Map.of("x-max-length", 1, "x-overflow", "reject-publish");
+
+    private static EmbeddedCluster cluster;
+    private static HoldfastClient client;
+
+    private final AmqpClients amqp = new AmqpClients();
+    private final NatsClients nats = new NatsClients();
+    private Channel channel;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT, RunningCluster.NATS, RunningCluster.AMQP));
+        client = cluster.connect();
+        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
+    }
+
+    @BeforeEach
+    void connect() throws Exception {
+        channel = amqp.connect(cluster.amqpAddress(1)).createChannel();
+        channel.confirmSelect();
+    }
+
+    @AfterEach
+    void disconnect() throws InterruptedException {
+        amqp.close();
+        nats.close();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.passed();
+        cluster.close();
+    }
+
+    @Test
+    void shouldHaveAMessageInItsQueueWhenItIsAcknowledged() throws Exception {
+        bind("meters", "meter.#", Map.of());
+        Connection connection = nats.connect(cluster.natsAddress(3));
+        try (Device device = device("meter")) {
+            for (int i = 0; i < 5; i++) {
+                device.publish(1, "meter/a=QoS 1");
+                assertThat(drain("meters")).containsExactly("meter.a=QoS 1");
+                device.publish(2, "meter/a=QoS 2");
+                assertThat(next("meters")).isEqualTo("meter.a=QoS 2");
+                client.subjects().publish(Message.of("meter.a", "native")).join();
+                assertThat(drain("meters")).containsExactly("meter.a=native");
+                connection.publish("meter.a", "NATS".getBytes(UTF_8));
+                connection.flush(PATIENCE);
+                assertThat(drain("meters")).containsExactly("meter.a=NATS");
+            }
+        }
+    }
+
+    @Test
+    void shouldTellThePublishersOfSubjectsThatAQueueIsFull() throws Exception {
+        bind("narrow", "narrow.#", ROOM_FOR_ONE);
+        confirm(SUBJECTS, "narrow.a", null, "first");
+
+        try (Device device = device("narrow")) {
+            assertThat(device.tryToPublish("narrow/a=MQTT", false, MqttProperties.NO_PROPERTIES))
+                    .isEqualTo(0x97);
+        }
+        assertThatThrownBy(() -> client.subjects()
+                        .publish(Message.of("narrow.a", "native"))
+                        .join())
+                .hasMessageContaining("full");
+        nats.connect(cluster.natsAddress(3)).publish("narrow.a", new byte[1]);
+        assertThat(nats.nextError()).contains("full");
+        assertThat(drain("narrow")).containsExactly("narrow.a=first");
+    }
+
+    @Test
+    void shouldKeepMessagesOfOtherProtocolsForAnAbsentSession() throws Exception {
+        try (Device device = device("valve")) {
+            device.subscribe("valve/#", 1);
+        }
+        bind("witness", "valve.#", Map.of());
+
+        channel.exchangeDeclare("later", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
+        channel.exchangeBind(SUBJECTS, "later", "");
+        Channel transacted = channel.getConnection().createChannel();
+        transacted.txSelect();
+
+        confirm(SUBJECTS, "valve.confirm", null, "1");
+        transacted.basicPublish(SUBJECTS, "valve.tx", null, "1".getBytes(UTF_8));
+        transacted.txCommit();
+        client.subjects().publish(Message.of("valve.native", "1")).join();
+
+        confirm(
+                "later",
+                "valve.delayed",
+                new BasicProperties.Builder().headers(Map.of("x-delay", 1)).build(),
+                "1");
+
+        List<String> queued = new ArrayList<>();
+        while (queued.size() < 4) {
+            queued.add(next("witness").replace('.', '/'));
+        }
+        assertThat(queued)
+                .containsExactlyInAnyOrder("valve/confirm=1", "valve/tx=1", "valve/native=1", "valve/delayed=1");
+        try (Device device = device("valve")) {
+            while (!queued.isEmpty()) {
+                assertThat(queued.remove(device.next().text())).isTrue();
+            }
+        }
+        channel.queueUnbind("witness", SUBJECTS, "valve.#");
+        assertThat(drain("witness")).as("second copies").isEmpty();
+    }
+
+    @Test
+    void shouldReturnAMandatoryMessageThatOnlyTheFallbackTopicHas() throws Exception {
+        try (Device device = device("other")) {
+            device.publish(1, "other=1");
+        }
+        List<String> returned = new CopyOnWriteArrayList<>();
+        channel.addReturnListener(message -> returned.add(message.getRoutingKey()));
+
+        channel.basicPublish(SUBJECTS, "nobody.confirm", true, null, new byte[1]);
+        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+
+        assertThat(returned).containsExactly("nobody.confirm");
+    }
+
+    @Test
+    void shouldCarryNamesThatAreNoSubjectsBothWays() throws Exception {
+        bind("rooms", ".flat.living room.", Map.of());
+        bind("rooms", "flat.living%20room", Map.of());
+        bind("rooms", "long.*.end", Map.of());
+        try (Device device = device("rooms")) {
+            device.subscribe("/set/living room/", 1);
+
+            device.publish(1, "/flat/living room/=1", "flat/living room=2", "long/" + "x".repeat(300) + "/end=3");
+            confirm(SUBJECTS, ".set.living room.", null, "4");
+
+            assertThat(drain("rooms"))
+                    .containsExactly(".flat.living room.=1", "flat.living room=2", "long." + "x".repeat(250) + "=3");
+            assertThat(device.next().text()).isEqualTo("/set/living room/=4");
+        }
+    }
+
+    @Test
+    void shouldRelayCommittedRecordsBeforeABindingEnds() throws Exception {
+        client.topics()
+                .create(
+                        "orders",
+                        TopicConfig.builder().subjects(List.of("order.>")).build());
+        bind("billing", "order.#", Map.of());
+        try (Producer producer = client.newTransactionalProducer("shop")) {
+            try (Transaction aborted = producer.beginTransaction()) {
+                aborted.send(record("orders", "order.aborted", 0)).join();
+            }
+            try (Transaction transaction = producer.beginTransaction()) {
+                IntStream.range(0, 20_000).forEach(i -> transaction.send(record("orders", "order.paid", i)));
+                transaction.commit();
+            }
+        }
+
+        channel.queueUnbind("billing", SUBJECTS, "order.#");
+
+        assertThat(channel.messageCount("billing")).isEqualTo(20_000);
+    }
+
+    @Test
+    void shouldKeepRecordsForAFullQueueThroughRetentionAndANewLeader() throws Exception {
+        client.topics()
+                .create(
+                        "ticks",
+                        TopicConfig.builder()
+                                .subjects(List.of("tick.>"))
+                                .retainFor(Duration.ofSeconds(1))
+                                .build());
+        bind("slow", "tick.#", ROOM_FOR_ONE);
+        bind("quick", "tick.#", Map.of());
+        int partition = 0;
+        try (Producer producer = client.newProducer()) {
+            for (int i = 0; i < 4; i++) {
+                partition = producer.send(record("ticks", "tick.a", i)).join().partition();
+                assertThat(next("quick")).isEqualTo("tick.a=" + i);
+            }
+        }
+        await(
+                "retention",
+                PATIENCE,
+                () -> client.topics().offsets("ticks", Position.earliest()).stream()
+                        .anyMatch(start -> start > 0));
+
+        cluster.restart(cluster.leaderOf(client, "ticks", partition));
+        connect();
+
+        Set<String> arrived = new LinkedHashSet<>();
+        while (arrived.size() < 4) {
+            arrived.add(next("slow"));
+        }
+        assertThat(arrived).containsExactlyInAnyOrder("tick.a=0", "tick.a=1", "tick.a=2", "tick.a=3");
+    }
+
+    private static ProducerRecord record(String topic, String subject, int number) {
+        return ProducerRecord.of(topic, null, Integer.toString(number).getBytes(UTF_8))
+                .withSubject(subject);
+    }
+
+    private static Device device(String clientId) throws IOException {
+        return new Device(cluster.mqttAddress(2), Device.named(clientId, 3600)).accepted();
+    }
+
+    private void bind(String queue, String key, Map<String, Object> arguments) throws IOException {
+        channel.queueDeclare(queue, true, false, false, arguments);
+        channel.queueBind(queue, SUBJECTS, key);
+    }
+
+    private void confirm(String exchange, String key, BasicProperties properties, String text) throws Exception {
+        channel.basicPublish(exchange, key, properties, text.getBytes(UTF_8));
+        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+    }
+
+    private String next(String queue) {
+        List<String> taken = new ArrayList<>();
+        await("a message of " + queue, PATIENCE, () -> take(queue, taken));
+        return taken.get(0);
+    }
+
+    private List<String> drain(String queue) {
+        List<String> taken = new ArrayList<>();
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = take(queue, taken);
+        }
+        return taken;
+    }
+
+    private boolean take(String queue, List<String> into) {
+        try {
+            GetResponse got = channel.basicGet(queue, true);
+            return got != null && into.add(got.getEnvelope().getRoutingKey() + "=" + new String(got.getBody(), UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

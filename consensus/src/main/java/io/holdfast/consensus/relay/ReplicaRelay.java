@@ -1,0 +1,87 @@
+package io.holdfast.consensus.relay;
+
+import io.holdfast.consensus.ProducerIdSpace;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.component.Replica;
+import io.holdfast.consensus.component.ReplicaComponent;
+import io.holdfast.consensus.component.ReplicaLeadership;
+import io.holdfast.internal.v1.RelayedCommand;
+import io.holdfast.storage.log.OffsetRange;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The records of a replica that its leader relays to the queues of their subjects, because their publishers do not. Any thread. */
+public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComponent {
+    private volatile Supplier<Scope> scope = () -> Scope.NONE;
+    private volatile boolean isBlocked;
+
+    /** Which new batches are relayed. */
+    public enum Scope {
+        /** The feature level does not allow it. */
+        NONE,
+        /** Those of the outboxes of MQTT sessions. */
+        OUTBOXES,
+        /** Also those that clients write to the topic, which lists subjects. */
+        ALL
+    }
+
+    public ReplicaRelay(Replica replica) {
+        super(replica);
+    }
+
+    /** @param current is asked for each batch */
+    public void setScope(Supplier<Scope> current) {
+        scope = current;
+    }
+
+    /** @param isRouted whether the batch has reached the subscribers of its subjects in another way */
+    public boolean wants(long producerId, boolean isRouted) {
+        return producerId >= ProducerIdSpace.OUTBOXES_FROM
+                ? scope.get() != Scope.NONE
+                : !isRouted && scope.get() == Scope.ALL;
+    }
+
+    /** The first offset that retention and compaction must keep; {@link Long#MAX_VALUE} if there is none. */
+    public long needed() {
+        return replica().number(RelayTable.TYPE, RelayTable::first);
+    }
+
+    /** The first unfinished ranges from an offset on. */
+    public List<OffsetRange> unfinished(long from, int rangesMax) {
+        return replica().ask(RelayTable.TYPE, table -> table.from(from, rangesMax));
+    }
+
+    /** Proposes to forget the records before an offset. Repeat it until {@link #needed} shows that. */
+    public void finish(long beforeOffset) {
+        replica()
+                .proposeQuietly(
+                        RelayTable.TYPE,
+                        RelayedCommand.newBuilder()
+                                .setBeforeOffset(beforeOffset)
+                                .build());
+    }
+
+    /** Whether the leader waits for a queue that is full or does not answer. */
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
+    public void setBlocked(boolean blocked) {
+        isBlocked = blocked;
+    }
+
+    @Override
+    public void leadershipLost(Refusal notLeader) {
+        isBlocked = false;
+    }
+
+    /** Whether records wait for the relay. Other code reports a replica that cannot be read. */
+    @Override
+    public boolean isActive() {
+        try {
+            return needed() != Long.MAX_VALUE;
+        } catch (Refusal unreadable) {
+            return false;
+        }
+    }
+}
