@@ -29,6 +29,10 @@ final class Candidates {
     private final List<StatusRange> ranges;
     /** Null to return records by offset. */
     private final PriorityOrder.@Nullable Rule rule;
+    /** See {@link RetryRound#from}; 0 if the order of the ranges already follows the round. */
+    private final long deferredBelow;
+    /** The ranges from this one on are records that {@link #defer} has added. */
+    private final int firstDeferred;
     /** Null until it is first needed. */
     private @Nullable PriorityOrder order;
 
@@ -37,8 +41,10 @@ final class Candidates {
     /** An offset that {@link #next} returns again; -1 if there is none. */
     private long passedOver = -1;
 
-    private Candidates(List<StatusRange> ranges, PriorityOrder.@Nullable Rule rule) {
+    private Candidates(List<StatusRange> ranges, PriorityOrder.@Nullable Rule rule, long deferredBelow) {
         this.ranges = ranges;
+        this.deferredBelow = deferredBelow;
+        firstDeferred = ranges.size();
         this.rule = rule;
     }
 
@@ -46,6 +52,7 @@ final class Candidates {
      * Takes a snapshot of a group's state. Call it under the lock that guards the state; the other methods need no lock.
      *
      * @param rule null to return records by offset
+     * @param round must be new if there is a rule
      * @param max most records that the requests ask for
      * @param matches of a selective group; must be known up to {@code endOfLog}
      */
@@ -53,40 +60,54 @@ final class Candidates {
             QueueState state,
             boolean isKeyed,
             PriorityOrder.@Nullable Rule rule,
+            RetryRound round,
             int max,
             long clockMs,
             long endOfLog,
             Matches matches) {
         int ahead = rule != null ? LOOK_AHEAD_RECORDS : Math.max(max, EXPIRED_RECORDS);
-        return new Candidates(
-                isKeyed
-                        ? unsettled(state, clockMs, endOfLog, matches)
-                        : ready(state, ahead, clockMs, endOfLog, matches),
-                rule);
+        return isKeyed
+                ? new Candidates(unsettled(state, clockMs, endOfLog, matches), rule, round.from())
+                : new Candidates(ready(state, round, ahead, clockMs, endOfLog, matches), rule, 0);
     }
 
     /** These records, in this order. */
     static Candidates of(List<StatusRange> ranges) {
-        return new Candidates(ranges, null);
+        return new Candidates(ranges, null, 0);
     }
 
-    private static List<StatusRange> ready(QueueState state, int max, long clockMs, long endOfLog, Matches matches) {
+    private static List<StatusRange> ready(
+            QueueState state, RetryRound round, int max, long clockMs, long endOfLog, Matches matches) {
+        List<StatusRange> candidates = readyAgain(state, round.from(), Long.MAX_VALUE, max, clockMs);
+        addUntouched(state, max, endOfLog, matches, candidates);
+        if (round.from() > 0) {
+            candidates.addAll(readyAgain(state, 0, round.from(), max, clockMs));
+        }
+        return candidates;
+    }
+
+    /** The first stored ranges in [from, to) that are ready, or whose retry is due. */
+    private static List<StatusRange> readyAgain(QueueState state, long from, long to, int max, long clockMs) {
         TreeMap<Long, StatusRange> again = new TreeMap<>();
         long count = 0;
-        for (StatusRange run : state.runs().ready()) {
+        for (StatusRange run : state.runs().readyFrom(from)) {
             if (count >= max) {
                 break;
             }
             again.put(run.from(), run);
-            count += run.length();
+            count += run.to() - Math.max(from, run.from());
         }
         for (StatusRange run : state.runs().waited(clockMs, max)) {
             again.put(
                     run.from(),
                     new StatusRange(run.from(), run.to(), run.status().released()));
         }
-        List<StatusRange> candidates = new ArrayList<>(again.values());
-        addUntouched(state, max, endOfLog, matches, candidates);
+        List<StatusRange> candidates = new ArrayList<>();
+        for (StatusRange run : again.headMap(to).values()) {
+            if (run.to() > from) {
+                candidates.add(new StatusRange(Math.max(from, run.from()), Math.min(to, run.to()), run.status()));
+            }
+        }
         return candidates;
     }
 
@@ -159,6 +180,23 @@ final class Candidates {
     /** Makes {@link #next} return the offset again, because the record was unsuitable for this member but may suit the next one. */
     void passOver(long offset) {
         passedOver = offset;
+    }
+
+    /**
+     * Moves a failed record behind all others if it had its turn in the round, and returns whether it did. A keyed group cannot sort its ranges
+     * instead, because it finds the first record of each key by offset.
+     */
+    boolean defer(long offset, Status status) {
+        if (offset >= deferredBelow || wasDeferred()) {
+            return false;
+        }
+        ranges.add(new StatusRange(offset, offset + 1, status));
+        return true;
+    }
+
+    /** Whether {@link #next} has come to the deferred records. */
+    boolean wasDeferred() {
+        return nextRange >= firstDeferred;
     }
 
     /** Status of the record that {@link #next} has returned last. */

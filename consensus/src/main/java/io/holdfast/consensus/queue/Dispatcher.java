@@ -32,6 +32,8 @@ final class Dispatcher {
     private final ActiveMembers activeMembers = new ActiveMembers();
     /** Credits of the priority levels in weighted groups, by group id. */
     private final Map<Long, double[]> credits = new ConcurrentHashMap<>();
+    /** By group id; absent if the round is new. */
+    private final Map<Long, RetryRound> rounds = new ConcurrentHashMap<>();
 
     Dispatcher(
             QueuePartition partition,
@@ -64,6 +66,7 @@ final class Dispatcher {
     void clear() {
         activeMembers.clear();
         credits.clear();
+        rounds.clear();
         selective.clear();
         priorities.forget();
     }
@@ -112,10 +115,19 @@ final class Dispatcher {
     private @Nullable RecordSelector look(
             long groupId, QueuePolicy policy, PriorityOrder.@Nullable Rule rule, int max, long nowMs, long endOfLog) {
         Matches matches = selective.matches(groupId, policy);
+        RetryRound round = hasRounds(groupId, policy) ? rounds.getOrDefault(groupId, RetryRound.NEW) : RetryRound.NEW;
         return select(groupId, policy, matches, state -> {
             long end = policy.isSelective() ? Math.min(endOfLog, matches.until(state.next())) : endOfLog;
-            return Candidates.look(state, policy.isKeyed(), rule, max, nowMs, end, matches);
+            return Candidates.look(state, policy.isKeyed(), rule, round, max, nowMs, end, matches);
         });
+    }
+
+    /** Priorities and the order of a whole partition come first. */
+    private boolean hasRounds(long groupId, QueuePolicy policy) {
+        return !policy.isExclusive()
+                && !policy.isPrioritized()
+                && policy.backlog().priorityMax() == 0
+                && policies.retriesInRounds(groupId);
     }
 
     private @Nullable RecordSelector select(
@@ -140,6 +152,12 @@ final class Dispatcher {
                 terms.bytesMax(),
                 bytes -> records.tryHold(bytes, acquire.result()));
         served(acquire.groupId(), acquire.member(), terms, chosen.size());
+        if (hasRounds(acquire.groupId(), policy)) {
+            rounds.compute(acquire.groupId(), (id, before) -> {
+                RetryRound round = (before == null ? RetryRound.NEW : before).after(chosen);
+                return round.equals(RetryRound.NEW) ? null : round;
+            });
+        }
         if (policy.backlog().isSwept() && !chosen.isEmpty()) {
             sweeps.of(acquire.groupId(), policy).served();
         }

@@ -12,6 +12,9 @@ public interface QueuePolicies {
     /** The keys of which a group that keeps an order must not get records from a partition yet. */
     HeldKeys heldKeys(long groupId, GroupId partition);
 
+    /** Whether failed records take turns with the others: see {@link RetryRound}. Otherwise they always come first. */
+    boolean retriesInRounds(long groupId);
+
     /** Whether the group was deleted. False if this node may only not know it yet. */
     boolean isDeleted(long groupId);
 }

@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 
 /**
  * Selects the next records for the members of one group, from a snapshot of the group's state. Records to be delivered again come before
- * new ones. Within both, the order is by offset or by priority. In a keyed group, only one record per key is selected. One snapshot serves
- * all requests of an entry: a record selected for one member is not available to the next. One thread.
+ * new ones, unless they had their turn in a {@link RetryRound}. Within both, the order is by offset or by priority. In a keyed group, only
+ * one record per key is selected. One snapshot serves all requests of an entry: a record selected for one member is not available to the
+ * next. One thread.
  */
 final class RecordSelector {
     static final int DEAD_PENDING_MAX = 10_000;
@@ -31,7 +32,7 @@ final class RecordSelector {
     private static final long ALONE_PATIENCE_MS = 30_000;
 
     /** A selected record. */
-    record Chosen(long offset, RecordCache.Found found, boolean alone) {}
+    record Chosen(long offset, RecordCache.Found found, boolean alone, boolean hasFailed) {}
 
     private final QueuePolicy policy;
     private final RecordCache.View records;
@@ -131,6 +132,9 @@ final class RecordSelector {
             }
             Status status = candidates.statusAt(offset);
             RecordCache.Found found = records.at(offset);
+            if (found != null && defer(offset, status, found)) {
+                continue;
+            }
             long size = found == null ? 0 : DELIVERY_BYTES + RecordCache.size(found.record());
             if (!chosen.isEmpty() && bytes + size > bytesMax) {
                 candidates.passOver(offset);
@@ -149,7 +153,7 @@ final class RecordSelector {
                     && isReady(status, found)) {
                 if (leasedBy.containsKey(member) && chosen.isEmpty() && failedLongAgo(status)) {
                     isFree(status, found);
-                    chosen.add(new Chosen(offset, found, false));
+                    chosen.add(new Chosen(offset, found, false, true));
                     continue;
                 }
                 if (!chosen.isEmpty() || leasedBy.containsKey(member)) {
@@ -157,11 +161,11 @@ final class RecordSelector {
                     break;
                 }
                 isFree(status, found);
-                chosen.add(new Chosen(offset, found, true));
+                chosen.add(new Chosen(offset, found, true, true));
                 occupied.add(member);
                 break;
             } else if (found != null && isFree(status, found)) {
-                chosen.add(new Chosen(offset, found, false));
+                chosen.add(new Chosen(offset, found, false, status.failed() > 0));
                 bytes += size;
             }
         }
@@ -170,6 +174,18 @@ final class RecordSelector {
             leasedBy.merge(member, (long) chosen.size(), Long::sum);
         }
         return chosen;
+    }
+
+    /** Whether a record must wait until no other one is ready. It holds its key until then. */
+    private boolean defer(long offset, Status status, RecordCache.Found found) {
+        byte[] key = found.record().key();
+        if (key != null && candidates.wasDeferred()) {
+            heldKeys.remove(HeldKeys.hash(key));
+        }
+        return status.failed() > 0
+                && isReady(status, found)
+                && candidates.defer(offset, status)
+                && isFree(status, found);
     }
 
     /** Each expired record may become a dead letter, and one entry makes only so many. */

@@ -34,6 +34,7 @@ final class TestQueues implements QueuePolicies {
     GroupStart start = new GroupStart(Start.newBuilder().setEarliest(true).build(), 0, List.of());
     HeldKeys held = HeldKeys.NONE;
     boolean deleted;
+    boolean retriesInRounds;
 
     /** Only its settings for the backlog count, and whether it is paused. */
     final QueueConfig.Builder backlog = QueueConfig.newBuilder();
@@ -72,6 +73,11 @@ final class TestQueues implements QueuePolicies {
     @Override
     public HeldKeys heldKeys(long groupId, GroupId of) {
         return held;
+    }
+
+    @Override
+    public boolean retriesInRounds(long groupId) {
+        return retriesInRounds;
     }
 
     @Override

@@ -36,6 +36,13 @@ public final class ImagePolicies implements QueuePolicies {
         return gates.heldKeys(groupId, partition);
     }
 
+    /** Subscriptions of Pub/Sub and groups that push do. */
+    @Override
+    public boolean retriesInRounds(long groupId) {
+        GroupRow group = state.image().groups().get(groupId);
+        return group != null && (group.hasEntry() || group.getConfig().hasPush());
+    }
+
     @Override
     public boolean isDeleted(long groupId) {
         QueueGroups groups = state.image().groups();

@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /** Leases records of the partitions that this node leads. Any thread; every failure is a {@link Refusal}. */
 final class LocalLeases {
@@ -35,8 +35,8 @@ final class LocalLeases {
     private final QueueMetrics metrics;
     private final Executor executor;
     private final ScheduledExecutorService timer;
-    /** Where the next acquire starts, so that no partition is always last. */
-    private final AtomicInteger turn = new AtomicInteger();
+    /** Where the next acquire starts, so that no partition is always last. By group id, because groups that poll in step would skip some. */
+    private final AtomicIntegerArray turns = new AtomicIntegerArray(1024);
 
     LocalLeases(
             LocalQueues queues,
@@ -60,7 +60,8 @@ final class LocalLeases {
         int atOnce =
                 Math.max(1, Math.min(request.getPartitionsCount(), request.getRecordsMax() / RECORDS_PER_SHARE_MIN));
         CompletableFuture<AcquireResponse> result = new CompletableFuture<>();
-        acquire(request, group, turn.getAndAdd(atOnce), atOnce, 0, AcquireResponse.newBuilder(), result);
+        int first = turns.getAndAdd(Math.floorMod(group.getGroupId(), turns.length()), atOnce);
+        acquire(request, group, first, atOnce, 0, AcquireResponse.newBuilder(), result);
         return result;
     }
 

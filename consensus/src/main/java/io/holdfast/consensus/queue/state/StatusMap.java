@@ -207,6 +207,12 @@ public final class StatusMap {
         return ready.values();
     }
 
+    /** Ready ranges that end after this offset, by offset. */
+    public Collection<StatusRange> readyFrom(long offset) {
+        StatusRange first = at(offset);
+        return ready.tailMap(first == null ? offset : first.from()).values();
+    }
+
     /** Waiting ranges whose retry is due, earliest first, at most {@code max}. */
     public List<StatusRange> waited(long clockMs, int max) {
         return due(waits, clockMs, max);

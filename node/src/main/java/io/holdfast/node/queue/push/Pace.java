@@ -31,7 +31,7 @@ final class Pace {
     }
 
     /**
-     * If the endpoint refuses a record again, the cause is probably in the record. That does not count: retries go first, so a few such records
+     * If the endpoint refuses a record again, the cause is probably in the record. That does not count: otherwise a few such records
      * would keep all others waiting. Requests that fail together count once.
      */
     void ended(Answer answer, boolean isRetry, long nowNanos) {
