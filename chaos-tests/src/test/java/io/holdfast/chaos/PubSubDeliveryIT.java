@@ -3,6 +3,8 @@ package io.holdfast.chaos;
 import static io.holdfast.chaos.PubSubProject.assertCode;
 import static io.holdfast.chaos.PubSubProject.message;
 import static io.holdfast.chaos.PubSubProject.texts;
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.api.gax.batching.FlowControlSettings;
@@ -12,11 +14,14 @@ import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.ReceivedMessage;
 import io.grpc.Status.Code;
+import io.holdfast.client.RecordPhase;
+import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publish, pull, streaming pull, acknowledgements and deadlines, through a follower. */
 @Tag("both-engines")
@@ -181,5 +187,62 @@ class PubSubDeliveryIT extends PubSubCluster {
 
         awaitSize(textsById.keySet(), burst.size());
         assertThat(ids.stream().map(textsById::get).toList()).isEqualTo(burst);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeliverOtherMessagesBetweenThoseThatAlwaysReturn(boolean isOrdered) {
+        String subscription = subscribe(settings -> settings.setEnableMessageOrdering(isOrdered));
+        project.publish(
+                topic,
+                values(6).stream()
+                        .map(text -> message(text).setOrderingKey(text))
+                        .toList());
+        Set<String> seen = new HashSet<>();
+
+        for (int pulls = 0; pulls < 20 && seen.size() < 6; pulls++) {
+            List<ReceivedMessage> pulled =
+                    project.subscriptions.pull(subscription, 2).getReceivedMessagesList();
+            if (!pulled.isEmpty()) {
+                seen.addAll(texts(pulled));
+                setDeadline(subscription, pulled, 0);
+            }
+        }
+
+        assertThat(seen).hasSize(6);
+    }
+
+    @Test
+    void shouldCountALateAcknowledgement() {
+        String subscription = subscribe();
+
+        acknowledge(subscription, expiredMessage(subscription));
+
+        assertDrained(subscription);
+    }
+
+    @Test
+    void shouldRefuseALateAcknowledgementWithExactlyOnceDelivery() {
+        String subscription = subscribe(settings -> settings.setEnableExactlyOnceDelivery(true));
+        List<ReceivedMessage> expired = expiredMessage(subscription);
+
+        assertCode(Code.INVALID_ARGUMENT, () -> acknowledge(subscription, expired));
+
+        assertThat(project.take(subscription, 1)).isEqualTo(texts(expired));
+    }
+
+    private List<ReceivedMessage> expiredMessage(String subscription) {
+        publish("slow");
+        List<ReceivedMessage> pulled = project.pull(subscription, 1);
+        setDeadline(subscription, pulled, 1);
+        TopicPartition orders = TopicPartition.of(project.id + ".orders", 0);
+        await(
+                "the deadline",
+                PATIENCE,
+                () -> client.queueGroups()
+                                .explain(orders, 0, project.id + ".billing")
+                                .phase()
+                        == RecordPhase.READY);
+        return pulled;
     }
 }

@@ -150,6 +150,7 @@ final class Settlements {
                 && next.getOutcome() == before.getOutcome()
                 && next.getDelay().equals(before.getDelay())
                 && next.getUnseen() == before.getUnseen()
+                && next.getEvenIfExpired() == before.getEvenIfExpired()
                 && next.hasDelay() == before.hasDelay()
                 && next.getReason().equals(before.getReason());
     }
@@ -167,6 +168,7 @@ final class Settlements {
                 .setLeaseId(settlement.getLeaseId())
                 .setOutcome(settlement.getOutcome())
                 .setUnseen(settlement.getUnseen())
+                .setEvenIfExpired(settlement.getEvenIfExpired())
                 .setReason(
                         reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX))
                 .setFailuresMax(policy.failuresMax())

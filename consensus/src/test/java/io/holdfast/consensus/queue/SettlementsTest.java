@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.queue.state.EndedLeases;
+import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.QueueRun;
 import io.holdfast.internal.v1.TransactionStamp;
@@ -179,5 +180,49 @@ class SettlementsTest {
 
         QueueRow row = queues.partition.table.row(TestQueues.GROUP);
         assertThat(row.getEndedCount()).as("what a checkpoint holds").isEqualTo(EndedLeases.ENDED_MAX);
+    }
+
+    @Test
+    void shouldAcceptAfterTheLeaseOnlyOnRequestAndWhileNoMemberHasTheRecord() {
+        queues.partition.append("taken", "free");
+        List<LeasedRecord> late = expired(2);
+        List<LeasedRecord> taken = queues.acquire("other", 1).join();
+
+        assertThat(told(queues.settle(Outcome.OUTCOME_ACCEPT, late).join())).containsOnly("LEASE_LOST NOT_APPLIED");
+        assertThat(acceptLate(late)).containsExactly("LEASE_LOST NOT_APPLIED", "accepted");
+        queues.settle(Outcome.OUTCOME_RETRY, taken).join();
+        assertThat(acceptLate(late)).containsExactly("LEASE_LOST NOT_APPLIED", "accepted");
+
+        assertThat(TestQueues.offsets(queues.acquire(2))).containsExactly(0L);
+    }
+
+    @Test
+    void shouldNotUndoASeekByALateAccept() {
+        queues.partition.append("");
+        List<LeasedRecord> beforeSeek = expired(1);
+        queues.coordinator.operators().seek(TestQueues.GROUP, 0).join();
+        List<LeasedRecord> afterSeek = expired(1);
+
+        assertThat(acceptLate(beforeSeek)).containsExactly("LEASE_LOST NOT_APPLIED");
+        assertThat(acceptLate(afterSeek)).containsExactly("accepted");
+    }
+
+    private List<LeasedRecord> expired(int count) {
+        List<LeasedRecord> records = queues.acquire(count).join();
+        queues.partition.passMs(queues.leaseMs);
+        queues.coordinator.tick();
+        return records;
+    }
+
+    private List<String> acceptLate(List<LeasedRecord> records) {
+        List<LeaseSettlement> accepts = records.stream()
+                .map(record -> LeaseSettlement.newBuilder()
+                        .setOffset(record.offset())
+                        .setLeaseId(record.leaseId())
+                        .setOutcome(Outcome.OUTCOME_ACCEPT)
+                        .setEvenIfExpired(true)
+                        .build())
+                .toList();
+        return told(queues.coordinator.settle(TestQueues.GROUP, accepts, null).join());
     }
 }

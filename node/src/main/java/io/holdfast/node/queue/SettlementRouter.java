@@ -1,6 +1,7 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.LeaseSettlement;
@@ -55,6 +56,9 @@ final class SettlementRouter {
         for (int i = 0; i < results.length; i++) {
             try {
                 read[i] = tokens.read(group, settlements.get(i));
+                if (transaction == null && countsIfExpired(settlements.get(i))) {
+                    read[i] = read[i].toBuilder().setEvenIfExpired(true).build();
+                }
                 places.add(i);
             } catch (Refusal e) {
                 results[i] = refused(e);
@@ -79,6 +83,12 @@ final class SettlementRouter {
                     }
                     return List.of(results);
                 });
+    }
+
+    private boolean countsIfExpired(Settlement settlement) {
+        return settlement.getEvenIfExpired()
+                && settlement.getOutcome() == Outcome.OUTCOME_ACCEPT
+                && state.image().supports(FeatureLevel.THIRD);
     }
 
     private static SettleResult refused(Throwable failure) {

@@ -38,12 +38,20 @@ final class LeaseHistory {
         reopenedId = lastId;
     }
 
+    /** Whether an accept needs no live lease. It must not undo a seek or a redrive that came after its lease. */
+    boolean countsLate(QueueSettle settle) {
+        return settle.getEvenIfExpired() && settle.getLeaseId() > reopenedId && settle.getLeaseId() <= lastId;
+    }
+
     /**
      * Answers a settlement for the records [from, to), on which its lease is not live. If this lease already settled a record the same way,
      * that counts as success, because the member may not have received the answer.
      */
     void answer(long from, long to, QueueSettle settle, Progress progress, QueueResult.Builder result) {
         for (long offset = from; offset < to; offset++) {
+            if (countsLate(settle) && progress.phase(offset) == RunPhase.RUN_PHASE_DONE) {
+                continue;
+            }
             Outcome before = ended.of(settle.getLeaseId(), offset);
             if (before != settle.getOutcome()) {
                 OffsetRange record = OffsetRange.newBuilder()

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A record that was delivered is ready, leased, waiting for its retry, parked, settled, or dead and not yet in the dead-letter topic;
  * {@link Progress} keeps this status. A lease is live from the acquire that created it until the settlement or expiry that ends it, in the
  * order of the Raft log. There is therefore at most one live lease per record, and a settlement is accepted if and only if its lease is
- * live.
+ * live. The exception is an accept with {@code even_if_expired}.
  *
  * <p>A selective group wants only some records. Its leader says which, so replicas need not know the reason.
  */
@@ -145,6 +145,9 @@ public final class QueueState {
             leases.answer(done, run.from(), settle, progress, result);
             boolean endsLease = settle.getOutcome() != Outcome.OUTCOME_EXTEND;
             if (!run.status().isLeasedAs(settle.getLeaseId())) {
+                if (leases.countsLate(settle) && run.status().waitsAfterExpiry()) {
+                    progress.set(run, Status.DONE);
+                }
                 leases.answer(run.from(), run.to(), settle, progress, result);
             } else if (run.status().frozenBy() == null) {
                 if (endsLease) {

@@ -78,6 +78,13 @@ public record Status(
         return phase == RunPhase.RUN_PHASE_LEASED && leaseId == lease;
     }
 
+    /** Whether the record waits for its next delivery, and its last failure was an expired lease. */
+    boolean waitsAfterExpiry() {
+        return (phase == RunPhase.RUN_PHASE_READY || phase == RunPhase.RUN_PHASE_WAITING)
+                && failure != null
+                && failure.reason.equals(QueueState.LEASE_RAN_OUT);
+    }
+
     /** Ready again, without a new failure. */
     public Status released() {
         return new Status(RunPhase.RUN_PHASE_READY, 0, member, 0, delivered, failed, failure, false, NO_TIME, null);

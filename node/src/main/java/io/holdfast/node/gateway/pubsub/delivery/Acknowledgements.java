@@ -67,6 +67,9 @@ final class Acknowledgements {
             return CompletableFuture.completedFuture(new AckResults(ids, List.of()));
         }
         request.setTopic(subscription.topic().name()).setGroup(subscription.group());
+        if (!subscription.entry().getExactlyOnce()) {
+            request.getSettlementsBuilderList().forEach(one -> one.setEvenIfExpired(true));
+        }
         return operations
                 .call(context, QueueServiceGrpc.getSettleMethod(), request.build())
                 .thenApply(response -> new AckResults(ids, response.getResultsList()));
