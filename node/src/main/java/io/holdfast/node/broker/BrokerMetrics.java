@@ -43,7 +43,7 @@ final class BrokerMetrics {
         Counter counter = switch (fate.published) {
             case STORED -> stored;
             case UNROUTED -> unrouted;
-            case NOT_STORED -> notStored;
+            case REJECTED, NOT_STORED -> notStored;
         };
         counter.inc();
         return fate.published;

@@ -26,7 +26,9 @@ public interface BrokerSession {
         STORED,
         /** No queue was bound for it. */
         UNROUTED,
-        /** A queue was full or could not be reached in time. Other queues may have it. */
+        /** A queue has reached a limit of its declaration, and rejects messages as its user has asked. Other queues may have it. */
+        REJECTED,
+        /** A queue lacked disk space or memory, or could not be reached in time. The publisher must learn of it. Other queues may have it. */
         NOT_STORED
     }
 

@@ -159,8 +159,8 @@ final class Copies {
             TopicRow topic = state.image().topic(queue.getLogged().getTopicId());
             QueueDeclaration declaration = queue.getDeclaration();
             if (topic != null) {
-                Runnable whenFull =
-                        declaration.containsArguments("x-overflow") ? () -> overflow(declaration, message) : null;
+                boolean mayReject = scheduled == null && QueueSettings.rejectsWhenFull(declaration);
+                Runnable whenFull = mayReject ? () -> overflow(declaration, message) : null;
                 copies.add(new Copy.Logged(topic, null, record, scheduled, whenFull));
             }
         }

@@ -21,7 +21,7 @@ sealed interface Copy {
      *
      * @param subject null for a queue
      * @param scheduled the same record with its due time; null if it has none
-     * @param whenFull runs if the queue refuses it for lack of room
+     * @param whenFull runs if the queue rejects it by its {@code x-overflow}; null if it cannot do so
      */
     record Logged(
             TopicRow topic,

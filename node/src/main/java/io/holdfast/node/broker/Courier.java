@@ -138,8 +138,10 @@ final class Courier {
                 Runnable whenFull = copy.whenFull();
                 if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
                     whenFull.run();
+                    ended(Fate.REFUSED);
+                } else {
+                    ended(copy.fate(result));
                 }
-                ended(copy.fate(result));
             });
         }
 

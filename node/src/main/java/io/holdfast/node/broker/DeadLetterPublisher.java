@@ -135,7 +135,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
     private Result result(Fate fate) {
         Result result = switch (fate) {
             case STORED -> Result.STORED;
-            case GONE, REFUSED -> Result.UNWANTED;
+            case GONE, REFUSED, NO_ROOM -> Result.UNWANTED;
             case UNFIT -> Result.UNFIT;
             case FAILED ->
                 throw Refusal.later(

@@ -11,8 +11,10 @@ enum Fate {
     /** Its queue was deleted meanwhile, or it had no subscriber. */
     GONE(Published.UNROUTED),
     STORED(Published.STORED),
-    /** Its queue is full. */
-    REFUSED(Published.NOT_STORED),
+    /** Its queue is full, and has the argument to reject messages then. */
+    REFUSED(Published.REJECTED),
+    /** Its destination has reached a limit of the node or the topic, or is a temporary queue whose node did not answer. */
+    NO_ROOM(Published.NOT_STORED),
     /** Its queue does not take such a message. */
     UNFIT(Published.NOT_STORED),
     /** Its queue did not answer in time, and may have it. */
@@ -30,7 +32,7 @@ enum Fate {
         }
         return switch (result.getError().getReason()) {
             case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED -> GONE;
-            case ERROR_REASON_TOPIC_FULL -> REFUSED;
+            case ERROR_REASON_TOPIC_FULL -> NO_ROOM;
             case ERROR_REASON_INVALID_REQUEST, ERROR_REASON_INVALID_BATCH, ERROR_REASON_RECORD_TOO_LARGE -> UNFIT;
             default -> FAILED;
         };
@@ -40,13 +42,14 @@ enum Fate {
         return switch (added) {
             case STORED -> STORED;
             case REFUSED -> REFUSED;
+            case NO_ROOM -> NO_ROOM;
             case GONE -> GONE;
         };
     }
 
     /** @throws Refusal if a queue that exists may not have its copy. Others can have theirs */
     void checkNotLost() {
-        if (this == REFUSED || this == UNFIT) {
+        if (this == REFUSED || this == NO_ROOM || this == UNFIT) {
             throw Refusal.of(
                             ErrorReason.ERROR_REASON_TOPIC_FULL,
                             "try again later: a queue is full, or does not take such a message")

@@ -147,7 +147,7 @@ final class RelayPass {
                     }
                     misses.merge(
                             logged.topic().getTopicId(),
-                            new Miss(logged.topic().getName(), offset, fate == Fate.REFUSED),
+                            new Miss(logged.topic().getName(), offset, fate == Fate.NO_ROOM),
                             (one, other) -> one.offset < other.offset ? one : other);
                     return Fate.GONE;
                 });

@@ -1,5 +1,6 @@
 package io.holdfast.node.broker;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveMessage;
@@ -12,6 +13,7 @@ import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The consumer of a channel's direct replies. It gets each at most once, and loses replies if it is slow, like any live subscriber. Any thread. */
+/** The consumer of a channel's direct replies. It gets each at most once, and ends with an error if it is too slow for one. Any thread. */
 final class ReplyConsumer implements LiveReceiver, QueueConsumer {
     /** About the heap that the objects of a reply take. */
     private static final int OVERHEAD_BYTES = 256;
@@ -55,7 +57,7 @@ final class ReplyConsumer implements LiveReceiver, QueueConsumer {
     ReplyConsumer(LiveBus bus, MessageReceiver receiver, Executor executor) {
         this.receiver = receiver;
         this.executor = executor;
-        backlog = bus.openBacklog(() -> executor.execute(this::discard));
+        backlog = bus.openBacklog(() -> executor.execute(this::evict));
         try {
             subscription = bus.subscribe(
                     SubjectFilter.of(Objects.requireNonNull(ReplyAddresses.inbox(address))), null, false, this);
@@ -73,6 +75,8 @@ final class ReplyConsumer implements LiveReceiver, QueueConsumer {
             if (addFirst(reply, bytes)) {
                 pass();
             }
+        } else {
+            executor.execute(this::endAsSlow);
         }
         return true;
     }
@@ -118,11 +122,19 @@ final class ReplyConsumer implements LiveReceiver, QueueConsumer {
         }
     }
 
-    private synchronized void discard() {
-        backlog.countDropped(waiting.size());
-        backlog.release(waitingBytes);
-        waiting = new ArrayList<>();
-        waitingBytes = 0;
+    private void evict() {
+        synchronized (this) {
+            backlog.countDropped(waiting.size());
+            waiting = new ArrayList<>();
+        }
+        endAsSlow();
+    }
+
+    private void endAsSlow() {
+        if (!isCancelled) {
+            cancel().thenRun(() -> receiver.ended(
+                    Refusal.of(ErrorReason.ERROR_REASON_OVERLOADED, "read replies faster: the node has dropped some")));
+        }
     }
 
     @Override

@@ -67,7 +67,7 @@ final class SubjectQueues implements BoundQueues {
 
         private void check(Fate fate) {
             parts.metrics().fromSubject(fate);
-            if (fate == Fate.REFUSED) {
+            if (fate == Fate.REFUSED || fate == Fate.NO_ROOM) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_TOPIC_FULL,
                         "try again later: a queue that is bound to amq.topic is full");

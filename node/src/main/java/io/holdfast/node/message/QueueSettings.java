@@ -74,6 +74,15 @@ public record QueueSettings(
         return settings;
     }
 
+    /** Reads only {@code x-overflow} of a valid declaration, and so is cheap enough for each message. */
+    public static boolean rejectsWhenFull(QueueDeclaration declaration) {
+        return declaration
+                .getArgumentsOrDefault("x-overflow", TypedValues.NULL)
+                .getText()
+                .toStringUtf8()
+                .startsWith("reject-publish");
+    }
+
     private static @Nullable Duration millis(Arguments arguments, String name, long min) {
         Long millis = arguments.integer(name, min, MILLIS_MAX);
         return millis == null ? null : Duration.ofMillis(millis);

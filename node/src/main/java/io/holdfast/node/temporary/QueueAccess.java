@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * QUEUE_NOT_FOUND when the queue has ended.
  */
 interface QueueAccess {
-    /** False if the queue is full. */
+    /** False if the queue has reached a limit of its declaration. Fails with OVERLOADED if no memory is left. */
     CompletableFuture<Boolean> add(Message message, Duration delay);
 
     /** @param room how many messages the sink can take at first */

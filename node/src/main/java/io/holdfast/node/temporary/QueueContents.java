@@ -1,6 +1,7 @@
 package io.holdfast.node.temporary;
 
 import com.google.common.primitives.Ints;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.Message;
@@ -8,6 +9,7 @@ import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.QueueSettings.Overflow;
+import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -34,12 +36,17 @@ final class QueueContents {
         this.deadLetters = deadLetters;
     }
 
-    /** False if the queue is full. */
+    /**
+     * False if the queue has reached a limit of its declaration.
+     *
+     * @throws Refusal OVERLOADED if no memory is left
+     */
     boolean add(Message message, Duration delay, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
         Entry entry = new Entry(message, priority(message));
         if (!memory.take(entry.bytes)) {
-            return false;
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_OVERLOADED, "consume messages: the temporary queue has no memory left");
         }
         if (delay.toMillis() <= 0) {
             return admit(entry, expiry, now);

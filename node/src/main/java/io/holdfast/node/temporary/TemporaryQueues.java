@@ -9,6 +9,7 @@ import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.QueueReader;
+import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.Errors;
@@ -52,8 +53,10 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     /** What became of a message. */
     public enum Added {
         STORED,
-        /** The queue is full, or its node did not answer in time. */
+        /** The queue has reached a limit of its declaration. */
         REFUSED,
+        /** The queue has no memory left, or its node did not answer in time. */
+        NO_ROOM,
         /** The queue no longer exists. */
         GONE
     }
@@ -92,13 +95,16 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     public CompletableFuture<Added> add(DeclaredQueue queue, Message message, Duration delay) {
         return on(queue, access -> access.add(message, delay)).handle((isStored, failure) -> {
             if (failure == null) {
-                return isStored ? Added.STORED : Added.REFUSED;
+                // The nodes of feature level 2 give this answer for a lack of memory too.
+                return isStored
+                        ? Added.STORED
+                        : QueueSettings.rejectsWhenFull(queue.getDeclaration()) ? Added.REFUSED : Added.NO_ROOM;
             }
             ErrorReason reason = Errors.refusal(failure).reason();
             if (reason == ErrorReason.ERROR_REASON_UNAVAILABLE) {
                 metrics.refusedBetweenNodes.inc();
             }
-            return reason == ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND ? Added.GONE : Added.REFUSED;
+            return reason == ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND ? Added.GONE : Added.NO_ROOM;
         });
     }
 

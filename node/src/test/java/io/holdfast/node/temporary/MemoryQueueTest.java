@@ -53,7 +53,7 @@ class MemoryQueueTest {
     /** Returns how many it has stored. */
     private static int fill(MemoryQueue queue) {
         int stored = 0;
-        while (queue.add(message(LARGE), Duration.ZERO).getNow(true)) {
+        while (!queue.add(message(LARGE), Duration.ZERO).isCompletedExceptionally()) {
             stored++;
         }
         return stored;

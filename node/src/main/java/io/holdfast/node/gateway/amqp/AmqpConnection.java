@@ -53,6 +53,8 @@ final class AmqpConnection implements CommandConnection.Protocol {
     private int channelsMax;
     private int silentHalfIntervals;
     private @Nullable AmqpSession session;
+    /** A client that is closing ignores the node's error, and would take a confirmed close for a success. */
+    private boolean hasRefusedMessage;
 
     AmqpConnection(CommandConnection connection, AmqpGateway.Shared shared, BooleanSupplier isDraining) {
         this.connection = connection;
@@ -259,6 +261,9 @@ final class AmqpConnection implements CommandConnection.Protocol {
 
     /** The client closes the socket. Some report an error if the node does so first. */
     private void confirmClose() {
+        if (hasRefusedMessage) {
+            return;
+        }
         outbox.confirmClose();
         if (state != State.CLOSING) {
             state = State.CLOSING;
@@ -273,6 +278,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
         LOG.debug("closing the connection of {}: {}", connection.socket().address(), error.text());
         shared.metrics().errors().inc();
         state = State.CLOSING;
+        hasRefusedMessage = error.method == AmqpMethod.BASIC_PUBLISH;
         outbox.closeConnection(error);
         connection.after(CLOSE_TIMEOUT, connection::close);
         endSession();

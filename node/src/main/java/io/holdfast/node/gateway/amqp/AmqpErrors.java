@@ -112,6 +112,15 @@ final class AmqpErrors {
                 .in(AmqpMethod.CONNECTION_OPEN);
     }
 
+    /** Without confirms, only an error can tell a publisher that a message is lost. */
+    static AmqpError notStored(Named exchange) {
+        return new AmqpError(
+                        ReplyCode.RESOURCE_ERROR,
+                        "message not stored: a queue lacks disk space or memory, or did not answer in time. It was sent to "
+                                + exchange)
+                .in(AmqpMethod.BASIC_PUBLISH);
+    }
+
     static AmqpError shutdown() {
         return new AmqpError(ReplyCode.CONNECTION_FORCED, "broker forced connection closure with reason 'shutdown'");
     }

@@ -79,7 +79,7 @@ final class ChannelTransaction {
             }
         }
         clear();
-        if (results.contains(Published.NOT_STORED)) {
+        if (results.contains(Published.REJECTED) || results.contains(Published.NOT_STORED)) {
             throw AmqpError.precondition("partial tx completion");
         }
         peer.outbox().send(number, AmqpMethod.TX_COMMIT_OK);

@@ -129,7 +129,7 @@ final class Publishes {
         }
     }
 
-    /** Returns the first error among the new results. */
+    /** Returns an error among the new results: the first one, unless a later one closes the connection. */
     private @Nullable AmqpError answerDecided() {
         List<Pending> results;
         synchronized (lock) {
@@ -143,7 +143,9 @@ final class Publishes {
         AmqpError error = null;
         for (Pending pending : results) {
             Throwable failure = pending.failure;
-            if (failure == null) {
+            if (pending.sequence == 0 && pending.result == Published.NOT_STORED) {
+                error = AmqpErrors.notStored(Named.exchange(peer, pending.exchange));
+            } else if (failure == null) {
                 answerSpecial(pending);
             } else if (error == null) {
                 error = AmqpErrors.of(failure, Named.exchange(peer, pending.exchange))
@@ -160,7 +162,7 @@ final class Publishes {
         if (returnable != null && pending.result == Published.UNROUTED) {
             sendBack(returnable);
         }
-        if (pending.sequence > 0 && pending.result == Published.NOT_STORED) {
+        if (pending.sequence > 0 && (pending.result == Published.REJECTED || pending.result == Published.NOT_STORED)) {
             send(AmqpMethod.BASIC_NACK, pending.sequence, false);
             pending.isAnswered = true;
         } else {

@@ -18,15 +18,23 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The messages and subscriptions of a client that has logged in. On the event loop; messages for the client arrive on any thread. */
 final class NatsSession {
+    private static final Logger LOG = LoggerFactory.getLogger(NatsSession.class);
+
     private final CommandConnection connection;
     private final OutgoingBytes output;
     private final ClientOptions options;
     private final RouterSession router;
     private final RecentRequests requests = new RecentRequests();
     private final Map<String, Subscription> bySid = new HashMap<>();
+    /** A report of {@link #notStored} is among the many answers that wait for the client. */
+    private volatile boolean hasUnreadReport;
+    /** It has lost a message, and gets no later ones. Guarded by the output. */
+    private boolean isSlow;
 
     NatsSession(CommandConnection connection, ClientOptions options, Router subjects) {
         this.connection = connection;
@@ -37,13 +45,18 @@ final class NatsSession {
 
     /** Any thread. No command of the client waits for this, so reports are left out while the client has not read the earlier ones. */
     private void notStored(Subject subject, Refusal why) {
-        if (!output.hasManyAnswers()) {
+        boolean isBehind = output.hasManyAnswers();
+        if (!isBehind || !hasUnreadReport) {
+            hasUnreadReport = isBehind;
             String reason = "storing the message has failed: " + why.message();
             output.answer(NatsErrors.line(NatsErrors.ofPublish(subject.toString(), reason)));
         }
     }
 
     void publish(LiveMessage message) {
+        if (hasUnreadReport && !output.hasManyAnswers()) {
+            hasUnreadReport = false;
+        }
         Subject replyTo = message.replyTo();
         if (replyTo != null && options.wantsNoResponders()) {
             requests.add(replyTo);
@@ -120,6 +133,14 @@ final class NatsSession {
         router.close();
     }
 
+    /** Without an error line, as in nats-server: Go's client would not reconnect after one. */
+    private void closeAsSlow() {
+        LOG.info(
+                "closing the connection of {}: it is a slow consumer, and has lost a message",
+                connection.socket().address());
+        connection.close();
+    }
+
     private final class Subscription implements LiveReceiver {
         private final String sid;
         private final byte[] sidBytes;
@@ -161,10 +182,13 @@ final class NatsSession {
 
         private boolean deliver(MessageFrame frame) {
             synchronized (output) {
-                if (delivered >= messagesMax || output.hasEnded()) {
+                if (delivered >= messagesMax || isSlow || output.hasEnded()) {
                     return false;
                 }
-                if (output.message(frame.head(), sidBytes, frame.tail()) && ++delivered == messagesMax) {
+                if (!output.message(frame.head(), sidBytes, frame.tail())) {
+                    isSlow = true;
+                    connection.execute(NatsSession.this::closeAsSlow);
+                } else if (++delivered == messagesMax) {
                     connection.execute(() -> end(this));
                 }
                 return true;

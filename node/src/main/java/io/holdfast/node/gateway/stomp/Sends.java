@@ -76,10 +76,9 @@ final class Sends {
         }
         CompletableFuture<Published> published = peer.channel().publish(message);
         pauseIfAsked();
-        // One subscriber that is behind must not cause errors for publishers that have asked for nothing.
         boolean wantsResult = frame.has("receipt") || destination.kind() == Kind.QUEUE;
         return published.thenAccept(result -> {
-            if (wantsResult) {
+            if (wantsResult || result == Published.NOT_STORED) {
                 check(destination, result);
             }
         });
@@ -98,7 +97,7 @@ final class Sends {
      * @throws StompError if the message is lost
      */
     void check(Destination destination, Published result) {
-        if (result == Published.NOT_STORED) {
+        if (result == Published.REJECTED || result == Published.NOT_STORED) {
             throw StompError.of(
                     NOT_STORED, "A queue of '" + destination.text() + "' is full, or could not be reached in time.");
         }

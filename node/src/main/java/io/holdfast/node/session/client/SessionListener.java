@@ -1,5 +1,6 @@
 package io.holdfast.node.session.client;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.Backlog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,4 +34,9 @@ public interface SessionListener {
 
     /** The connection tells its client, closes, and then closes the session. Only the first call counts. */
     void end(Ending why, String message);
+
+    /** A message at {@link Qos#AT_MOST_ONCE} has no answer, so only the end of the connection can report that it was refused. */
+    default void notStored(Refusal why) {
+        end(Ending.UNAVAILABLE, "a message was not stored: " + why.message());
+    }
 }

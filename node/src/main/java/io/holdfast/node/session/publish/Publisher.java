@@ -3,16 +3,17 @@ package io.holdfast.node.session.publish;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.retained.RetainedMessages.Turn;
 import io.holdfast.node.router.KeptMessages;
 import io.holdfast.node.router.RouterSession;
 import io.holdfast.node.session.client.Publication;
 import io.holdfast.node.session.client.PublishMarks;
+import io.holdfast.node.session.client.SessionListener;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,21 +27,23 @@ public final class Publisher {
     private final Publishing publishing;
     private final RouterSession session;
     private final KeptMessages kept;
+    private final SessionListener listener;
     private final PublishLine line;
     private final String clientId;
     private final long epoch;
     private long sequence;
 
-    Publisher(Publishing publishing, RouterSession session, Executor thread, String clientId, long epoch) {
+    Publisher(Publishing publishing, RouterSession session, SessionListener listener, String clientId, long epoch) {
         this.publishing = publishing;
         this.session = session;
         this.kept = session.kept();
-        this.line = new PublishLine(thread);
+        this.listener = listener;
+        this.line = new PublishLine(listener.thread());
         this.clientId = clientId;
         this.epoch = epoch;
     }
 
-    /** At most once. Throws a refusal that is known at once. A message that cannot be retained is still delivered. */
+    /** At most once. Throws a refusal that is known at once; the listener gets later ones. A message that cannot be retained is still delivered. */
     public void publish(Publication publication) {
         Subject subject = publication.message().subject();
         if (line.isEmpty() && !publication.retain()) {
@@ -49,12 +52,15 @@ public final class Publisher {
         }
         LogRecord stored = PublishMarks.toStored(publication, clientId);
         int bytes = kept.check(subject, stored);
-        CompletableFuture<Void> retained = retain(publication, stored).exceptionally(publishing::lost);
-        line.add(bytes, retained, () -> {
+        CompletableFuture<Void> retained = retain(publication, stored);
+        line.add(bytes, retained.exceptionally(failure -> null), () -> {
                     publishNow(publication);
-                    return DONE;
+                    return retained;
                 })
-                .exceptionally(publishing::lost);
+                .exceptionally(failure -> {
+                    listener.notStored(Errors.refusal(failure));
+                    return publishing.lost(failure);
+                });
     }
 
     private void publishNow(Publication publication) {

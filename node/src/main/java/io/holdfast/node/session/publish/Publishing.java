@@ -35,7 +35,7 @@ public final class Publishing {
 
     /** @param epoch of the client's session. A retained message of an older epoch does not replace one of a newer epoch */
     public Publisher open(RouterSession session, SessionListener listener, String clientId, long epoch) {
-        return new Publisher(this, session, listener.thread(), clientId, epoch);
+        return new Publisher(this, session, listener, clientId, epoch);
     }
 
     /** Throws a refusal if the client may not publish the will, or it is too large. */

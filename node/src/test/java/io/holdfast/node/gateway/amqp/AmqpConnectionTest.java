@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.amqp;
 
 import static io.holdfast.node.broker.BrokerSession.Published.NOT_STORED;
+import static io.holdfast.node.broker.BrokerSession.Published.REJECTED;
 import static io.holdfast.node.broker.BrokerSession.Published.STORED;
 import static io.holdfast.node.broker.BrokerSession.Published.UNROUTED;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -36,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dialogues with a gateway whose broker answers when the test says so. */
 class AmqpConnectionTest {
@@ -325,6 +328,37 @@ class AmqpConnectionTest {
         assertThat(read()).containsExactly("1 basic.ack 3");
         broker.publishes.get(5).complete(STORED);
         assertThat(read()).containsExactly("1 basic.ack 6");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "channel", "connection"})
+    void shouldCloseWithAnErrorIfAMessageWithoutConfirmIsNotStored(String closedByClient) {
+        open();
+        publish("m", false, 0);
+        Method closeConnection = new AMQImpl.Connection.Close(200, "", 0, 0);
+        if (closedByClient.equals("channel")) {
+            say(1, CLOSE);
+        } else if (closedByClient.equals("connection")) {
+            say(0, closeConnection);
+        }
+
+        broker.publishes.get(0).complete(NOT_STORED);
+
+        assertThat(read()).singleElement().asString().startsWith("0 connection.close 506");
+        assertThat(say(0, closeConnection)).as("a close that crosses the error").isEmpty();
+    }
+
+    @Test
+    void shouldReportTheOverflowOfAQueueOnlyWithConfirms() {
+        open();
+        publish("m", false, 0);
+        broker.publishes.get(0).complete(REJECTED);
+        assertThat(read()).isEmpty();
+
+        say(1, new AMQImpl.Confirm.Select(true));
+        publish("m", false, 0);
+        broker.publishes.get(1).complete(REJECTED);
+        assertThat(read()).containsExactly("1 basic.nack 1");
     }
 
     @Test

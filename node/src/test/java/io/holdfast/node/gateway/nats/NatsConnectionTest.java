@@ -224,7 +224,7 @@ class NatsConnectionTest {
     }
 
     @Test
-    void shouldDropWholeMessagesOfASlowSubscriber() {
+    void shouldDisconnectASlowSubscriberAfterWholeMessages() {
         Client slow = new Client(MODERN);
         Client publisher = new Client(MODERN);
         slow.say("SUB a 1|");
@@ -243,6 +243,7 @@ class NatsConnectionTest {
         String got = slow.read();
         assertThat(got.length()).isBetween(1, 1 << 20);
         assertThat(got.replace("MSG a 1 10000|" + payload + "|", "")).isEmpty();
+        assertThat(slow.channel.isOpen()).isFalse();
     }
 
     @Test

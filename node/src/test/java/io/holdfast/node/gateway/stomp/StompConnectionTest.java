@@ -205,6 +205,16 @@ class StompConnectionTest {
     }
 
     @Test
+    void shouldReportAMessageWithoutReceiptThatIsNotStored() {
+        connect();
+        say("SEND|destination:/exchange/x/a||^");
+
+        broker.publishes.get(0).complete(Published.NOT_STORED);
+
+        assertThat(read()).startsWith("ERROR|message:Message not stored|");
+    }
+
+    @Test
     void shouldDeclareAQueueOnceAndAgainAfterItWasDeleted() {
         connect();
         String send = "SEND|destination:/queue/q|x-message-ttl:5|receipt:r||^";
