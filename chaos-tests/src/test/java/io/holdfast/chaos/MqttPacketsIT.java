@@ -127,8 +127,10 @@ class MqttPacketsIT {
 
     @Test
     void shouldEndAConnectionWithTooManyFiltersInAPacket() throws IOException {
-        v5(1).send("82 0001 [ ]" + " 'a 00".repeat(1_001)).expectStart("e0 97").expectEnd();
-        v5(1).send("a2 0001 [ ]" + " 'a".repeat(1_001)).expectStart("e0 97").expectEnd();
+        v5(1).send("82 0001 [ ]" + " 'a 00".repeat(100_001))
+                .expectStart("e0 97")
+                .expectEnd();
+        v5(1).send("a2 0001 [ ]" + " 'a".repeat(100_001)).expectStart("e0 97").expectEnd();
     }
 
     @Test

@@ -104,6 +104,7 @@ class FixtureWriterTest {
                 }
                 StoredSessions sessions = new StoredSessions(client, node.host());
                 sessions.writeFirst();
+                new StoredSubscriptionPages(level, client, node.host()).write();
                 node.stop(PATIENCE);
                 cluster.start(PATIENCE);
                 sessions.writeSecond();

@@ -181,6 +181,7 @@ class FixturesTest {
             assertThat(client.sessions().describe("display").status().will())
                     .returns("meters.display", SessionStatus.Will::subject);
             new StoredSessions(client, host).assertSessionsContinue();
+            new StoredSubscriptionPages(level, client, host).assertKept();
         }
     }
 
@@ -207,6 +208,7 @@ class FixturesTest {
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
 
             new StoredSessions(client, host).assertSessionsContinue();
+            new StoredSubscriptionPages(level, client, host).assertKept();
         }
     }
 

@@ -32,7 +32,7 @@ class MqttDeliveryAccessIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.MQTT));
+        cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.MQTT, "limits.subscriptions=1000"));
         client = cluster.connect();
         RunningCluster.await(
                 "feature level 2",
@@ -96,7 +96,7 @@ class MqttDeliveryAccessIT {
         granted.set(1, NOT_AUTHORIZED);
         try (Device subscriber = connect("many")) {
             assertThat(subscriber.subscribe(filters, 1, 0)).isEqualTo(granted);
-            assertThat(subscriber.subscribe(List.of("many/last", "many/above"), 1, 0))
+            assertThat(subscriber.subscribe(List.of("many/last/#", "many/above"), 1, 0))
                     .containsExactly(1, QUOTA_EXCEEDED);
             assertThat(subscriber.unsubscribe(filters.subList(0, 3))).containsExactly(0, NO_SUBSCRIPTION, 0);
 

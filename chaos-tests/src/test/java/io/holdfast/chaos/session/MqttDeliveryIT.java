@@ -44,9 +44,9 @@ class MqttDeliveryIT {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT));
         client = cluster.connect();
         RunningCluster.await(
-                "feature level 2",
+                "feature level 3",
                 RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 2);
+                () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     @AfterAll
@@ -85,6 +85,27 @@ class MqttDeliveryIT {
         subscriber.acknowledge(received);
         assertThat(received.text()).isEqualTo(message);
         return "QoS " + received.qos() + " for " + received.ids();
+    }
+
+    @Test
+    void shouldResumeThousandsOfSubscriptionsAndTheirRetainedMessagesAtAnotherNode() throws IOException {
+        List<String> filters =
+                IntStream.range(0, 3_000).mapToObj(i -> "thousands/" + i).toList();
+        try (Device publisher = connect(3, "thousands-publisher", 0, 10)) {
+            publisher.publish(1, true, List.of("thousands/200=a", "thousands/900=b", "thousands/2999=c"));
+            try (Device first = connect(1, "thousands", KEPT, 1)) {
+                assertThat(first.subscribe(filters, 1, 0)).hasSize(3_000).containsOnly(1);
+                assertThat(first.unsubscribe(filters.subList(1_000, 2_500))).containsOnly(0);
+                assertThat(first.take(1)).containsExactly("thousands/200=a");
+                first.leave();
+            }
+            publisher.publish(1, "thousands/2000=unsubscribed", "thousands/2500=d");
+        }
+
+        assertThat(client.sessions().describe("thousands").subscriptions()).hasSize(1_500);
+        try (Device second = connect(2, "thousands", KEPT, 1)) {
+            assertThat(second.take(3)).containsExactly("thousands/900=b", "thousands/2999=c", "thousands/2500=d");
+        }
     }
 
     @Test

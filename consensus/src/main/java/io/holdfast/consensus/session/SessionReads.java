@@ -34,7 +34,7 @@ final class SessionReads {
             case LIST -> list(request.getList());
             case EXPORT_AFTER ->
                 scan(request.getExportAfter(), "", ROWS_MAX, entry -> true, row -> {
-                    return row.getExpirySeconds() == 0 ? 0 : add(row);
+                    return row.getExpirySeconds() == 0 || row.getMissingPages() > 0 ? 0 : add(row);
                 });
             case SHARING_AFTER -> scan(request.getSharingAfter(), "", PARSED_MAX, entry -> entry.shares, this::add);
             case READ_NOT_SET -> throw new IllegalArgumentException("the request asks for no sessions");
@@ -112,7 +112,7 @@ final class SessionReads {
                 .setNodeId(table.nodeOf(row.getOwner()))
                 .setClientAddress(row.getClientAddress())
                 .setConnectTime(Timestamps.fromMillis(row.getConnectMs()))
-                .setSubscriptionCount(SessionParts.subscriptions(row).getSubscriptionsCount());
+                .setSubscriptionCount(SessionParts.subscriptionCount(row));
         if (row.getOwner() == 0) {
             session.setDisconnectTime(Timestamps.fromMillis(row.getDisconnectMs()));
         }

@@ -2,6 +2,7 @@ package io.holdfast.consensus.session;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.internal.v1.SessionRow;
+import io.holdfast.internal.v1.SubscriptionPage;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,7 +40,12 @@ final class SessionRows {
         final boolean shares;
         private final String user;
         private final long dueMs;
+        private final long bytes;
+
+        /** Without its pages, so that an operation does not copy them. */
         private final byte[] row;
+
+        private final List<SubscriptionPage> pages;
 
         private Entry(SessionRow row) {
             id = row.getClientId();
@@ -48,12 +54,18 @@ final class SessionRows {
             shares = row.getShares();
             user = row.getUser();
             dueMs = SessionTimes.dueMs(row);
-            this.row = row.toByteArray();
+            bytes = bytesOf(row);
+            pages = row.getPagesList();
+            this.row = (pages.isEmpty() ? row : row.toBuilder().clearPages().build()).toByteArray();
+        }
+
+        private byte[] toBytes() {
+            return pages.isEmpty() ? row : row().toByteArray();
         }
 
         SessionRow row() {
             try {
-                return SessionRow.parseFrom(row);
+                return SessionRow.newBuilder().mergeFrom(row).addAllPages(pages).build();
             } catch (InvalidProtocolBufferException e) {
                 throw new IllegalStateException("the row of session '" + id + "' has changed in memory", e);
             }
@@ -81,7 +93,7 @@ final class SessionRows {
         if (entry.dueMs != Long.MAX_VALUE) {
             byDeadline.add(entry);
         }
-        count(entry.user, OVERHEAD_BYTES + entry.row.length);
+        count(entry.user, entry.bytes);
     }
 
     private void count(String user, long growth) {
@@ -100,7 +112,7 @@ final class SessionRows {
             return owned.isEmpty() ? null : owned;
         });
         byDeadline.remove(entry);
-        count(entry.user, -(OVERHEAD_BYTES + entry.row.length));
+        count(entry.user, -entry.bytes);
     }
 
     /** In the order of the client ids. */
@@ -148,7 +160,7 @@ final class SessionRows {
     void takeChanges(BiConsumer<String, byte @Nullable []> to) {
         for (String id : dirty) {
             Entry entry = byId.get(id);
-            to.accept(id, entry == null ? null : entry.row);
+            to.accept(id, entry == null ? null : entry.toBytes());
         }
         dirty.clear();
     }

@@ -20,14 +20,18 @@ import io.holdfast.internal.v1.SessionMessage;
 import io.holdfast.internal.v1.SessionOperation;
 import io.holdfast.internal.v1.SessionQuota;
 import io.holdfast.internal.v1.SessionReceipt;
+import io.holdfast.internal.v1.SessionRestore;
 import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.SessionSave;
 import io.holdfast.internal.v1.SessionVerdict;
+import io.holdfast.internal.v1.SubscriptionPage;
 import io.holdfast.internal.v1.TurnBack;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +101,7 @@ final class SessionRules {
             return answer(room);
         }
         SessionRow resumed = before != null && before.getOwner() != 0 ? disconnect(before, nowMs) : before;
-        if (resumed != null && claim.getCleanStart()) {
+        if (resumed != null && (claim.getCleanStart() || resumed.getMissingPages() > 0)) {
             publishWill(resumed, nowMs);
             resumed = null;
         }
@@ -161,18 +165,31 @@ final class SessionRules {
         if (save.hasSubscriptions()) {
             builder.setSubscriptions(save.getSubscriptions()).setShares(save.getShares());
         }
+        if (save.getPagesCount() > 0) {
+            builder.clearPages()
+                    .addAllPages(replaced(row.getPagesList(), save.getPagesList()))
+                    .setShares(save.getShares());
+        }
         if (save.hasProgress()) {
             builder.setProgress(save.getProgress());
         }
         SessionRow saved = builder.build();
         long growth = saved.getSerializedSize() - row.getSerializedSize();
         boolean subscribes =
-                saved.getSubscriptions().size() > row.getSubscriptions().size();
+                saved.getSubscriptions().size() > row.getSubscriptions().size()
+                        || SessionParts.countInPages(saved) > SessionParts.countInPages(row);
         SessionVerdict room = room(row.getUser(), growth, subscribes ? quota.getBytes() : withReserve(quota));
         if (room == SESSION_VERDICT_DONE) {
             rows.put(saved);
         }
         return answer(room);
+    }
+
+    private static List<SubscriptionPage> replaced(List<SubscriptionPage> pages, List<SubscriptionPage> changed) {
+        Map<Integer, SubscriptionPage> byNumber = new TreeMap<>();
+        pages.forEach(page -> byNumber.put(page.getNumber(), page));
+        changed.forEach(page -> byNumber.put(page.getNumber(), page));
+        return byNumber.values().stream().filter(page -> page.getCount() > 0).toList();
     }
 
     private SessionAnswer.Builder receive(SessionRow row, SessionReceipt receipt, SessionQuota quota) {
@@ -315,10 +332,30 @@ final class SessionRules {
         return connection(SESSION_VERDICT_DONE, row).build();
     }
 
-    SessionVerdict restore(SessionRow exported, SessionQuota quota, long nowMs) {
-        if (settled(rows.get(exported.getClientId()), nowMs) != null) {
+    /** A restore that begins again replaces an incomplete session. */
+    SessionVerdict restore(SessionRestore step, long nowMs) {
+        SessionRow part = step.getRow();
+        SessionRow before = settled(rows.get(part.getClientId()), nowMs);
+        if (before == null) {
+            return step.getContinues() ? SESSION_VERDICT_NOT_FOUND : add(part, step.getQuota(), nowMs);
+        }
+        if (before.getMissingPages() == 0) {
             return SESSION_VERDICT_EXISTS;
         }
+        if (step.getContinues() && before.getMissingPages() != part.getPagesCount() + part.getMissingPages()) {
+            return SESSION_VERDICT_FENCED;
+        }
+        rows.remove(part.getClientId());
+        SessionRow row = step.getContinues()
+                ? before.toBuilder()
+                        .addAllPages(part.getPagesList())
+                        .setMissingPages(part.getMissingPages())
+                        .build()
+                : part;
+        return add(row, step.getQuota(), nowMs);
+    }
+
+    private SessionVerdict add(SessionRow exported, SessionQuota quota, long nowMs) {
         SessionRow.Builder row =
                 exported.toBuilder().clearOwner().clearEpoch().clearWill().setDisconnectMs(nowMs);
         row.getReceivedBuilderList().forEach(ReceivedPacket.Builder::clearMessage);

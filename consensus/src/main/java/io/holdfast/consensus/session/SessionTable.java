@@ -84,9 +84,7 @@ public final class SessionTable implements ReplicatedTable {
                 SessionAnswer answer = rules.delete(step.getDelete(), nowMs);
                 yield result(answer.getVerdict()).addAnswers(answer);
             }
-            case RESTORE ->
-                result(rules.restore(
-                        step.getRestore().getRow(), step.getRestore().getQuota(), nowMs));
+            case RESTORE -> result(rules.restore(step.getRestore(), nowMs));
             case SHIP -> {
                 Shipment shipment =
                         step.getShip().toBuilder().setNumber(nextNumber()).build();

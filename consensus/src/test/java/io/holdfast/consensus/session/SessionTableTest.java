@@ -32,6 +32,7 @@ import io.holdfast.internal.v1.SessionSave;
 import io.holdfast.internal.v1.SessionStep;
 import io.holdfast.internal.v1.SessionStepResult;
 import io.holdfast.internal.v1.SessionVerdict;
+import io.holdfast.internal.v1.SubscriptionPage;
 import io.holdfast.v1.ListSessionsRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,37 @@ class SessionTableTest {
         assertThat(connect(first, claim(60).setCleanStart(true).setForce(true)).getExisted())
                 .isFalse();
         assertThat(row().getSubscriptions()).isEmpty();
+    }
+
+    @Test
+    void shouldResumeARestoredSessionOnlyWithAllItsPages() {
+        assertThat(List.of(restorePage(1), restorePage(3)))
+                .containsExactly(SESSION_VERDICT_DONE, SESSION_VERDICT_FENCED);
+        SessionAnswer early = connect(first, claim(60));
+        assertThat(early.getExisted()).isFalse();
+        close(first, early.getEpoch(), false, 0);
+
+        assertThat(List.of(restorePage(1), restorePage(1), restorePage(2), restorePage(3)))
+                .containsOnly(SESSION_VERDICT_DONE);
+
+        assertThat(connect(first, claim(60)).getExisted()).isTrue();
+        assertThat(row().getPagesList()).map(SubscriptionPage::getNumber).containsExactly(1, 2, 3);
+    }
+
+    /** One of three. */
+    private SessionVerdict restorePage(int number) {
+        SessionRow.Builder part = SessionRow.newBuilder()
+                .setClientId("a")
+                .setExpirySeconds(60)
+                .addPages(SubscriptionPage.newBuilder().setNumber(number).setCount(1))
+                .setMissingPages(3 - number);
+        return apply(SessionStep.newBuilder()
+                        .setRestore(SessionRestore.newBuilder()
+                                .setRow(part)
+                                .setQuota(quota)
+                                .setContinues(number > 1))
+                        .build())
+                .getVerdict();
     }
 
     @Test

@@ -134,7 +134,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             int before = head.readableBytes();
             length = checked(receiver.frameBytes(head));
             receivedBytes -= before - head.readableBytes();
-            if (length == 0 && head.readableBytes() == before && !joinHead()) {
+            if (length == 0 && head.readableBytes() == before && (receiver.isPaused() || !joinHead())) {
                 break;
             }
         }

@@ -12,6 +12,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Action;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ public final class HomeAccess {
 
     private final NodeContext node;
     private final RequestContext context;
-    private final List<SubjectFilter> filters;
+    private final Collection<SubjectFilter> filters;
     private final Set<Long> followedByName = new HashSet<>();
     private final boolean isNew;
     private boolean isFirst = true;
@@ -38,7 +39,7 @@ public final class HomeAccess {
     public record Claims(TopicRow topic, List<SubjectFilter> filters) {}
 
     /** @param isNew false if the subscriber continues after a position */
-    public HomeAccess(NodeContext node, RequestContext context, List<SubjectFilter> filters, boolean isNew) {
+    public HomeAccess(NodeContext node, RequestContext context, Collection<SubjectFilter> filters, boolean isNew) {
         this.node = node;
         this.context = context;
         this.filters = filters;
@@ -46,7 +47,7 @@ public final class HomeAccess {
     }
 
     List<SubjectFilter> filters() {
-        return filters;
+        return List.copyOf(filters);
     }
 
     /**

@@ -162,7 +162,13 @@ public final class RouterSession implements PausableSender, AutoCloseable {
             LiveReceiver receiver,
             Consumer<Refusal> onEnded) {
         router.checkServing();
-        return subscriptions.add(filter, group, wantsLogs, receiver, onEnded);
+        return subscriptions.add(filter, group, wantsLogs, receiver, onEnded, true);
+    }
+
+    /** As {@link #subscribe} with logs, for the second filter of what the client sees as one subscription. Only the node's limit counts it. */
+    public RouterSubscription subscribeAlso(
+            SubjectFilter filter, @Nullable String group, LiveReceiver receiver, Consumer<Refusal> onEnded) {
+        return subscriptions.add(filter, group, true, receiver, onEnded, false);
     }
 
     /** Completes when every reachable node knows the subscriptions so far, and the messages so far are stored or reported. Never fails. */

@@ -17,6 +17,9 @@ final class SessionSubscriptions {
     /** Guarded by this object, like all that follows. */
     private final Set<RouterSubscription> open = new HashSet<>();
 
+    /** Those that do not count for the limit of the connection. */
+    private final Set<RouterSubscription> uncounted = new HashSet<>(0);
+
     private boolean isClosed;
     /** The users as of the last check of all subscriptions. */
     private @Nullable Object checkedUsers;
@@ -32,7 +35,8 @@ final class SessionSubscriptions {
             @Nullable String group,
             boolean wantsLogs,
             LiveReceiver receiver,
-            Consumer<Refusal> onEnded) {
+            Consumer<Refusal> onEnded,
+            boolean counts) {
         Object users = users();
         access.checkSubscribe(filter);
         GuardedReceiver guarded =
@@ -40,13 +44,15 @@ final class SessionSubscriptions {
         if (guarded != null) {
             guarded.update(access, filter);
         }
-        checkRoom();
+        if (counts) {
+            checkRoom();
+        }
         RouterSubscription subscription = new RouterSubscription(
                 this,
                 router.bus.subscribe(filter, group, wantsLogs, guarded == null ? receiver : guarded),
                 guarded,
                 onEnded);
-        if (!register(subscription, guarded != null)) {
+        if (!register(subscription, guarded != null, counts)) {
             subscription.close();
         } else if (guarded != null && users != users()) {
             // The check after that change may have missed the subscription.
@@ -61,7 +67,7 @@ final class SessionSubscriptions {
 
     private synchronized void checkRoom() {
         int max = router.node.config().limits().subscriptionsMax();
-        if (open.size() >= max) {
+        if (open.size() - uncounted.size() >= max) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
                     "end other subscriptions, or raise limits.subscriptions: this connection has " + max);
@@ -69,9 +75,12 @@ final class SessionSubscriptions {
     }
 
     /** Returns false if the session is closed. */
-    private synchronized boolean register(RouterSubscription subscription, boolean isGuarded) {
+    private synchronized boolean register(RouterSubscription subscription, boolean isGuarded, boolean counts) {
         if (!isClosed) {
             open.add(subscription);
+            if (!counts) {
+                uncounted.add(subscription);
+            }
             if (isGuarded) {
                 router.guard(this);
             }
@@ -81,6 +90,7 @@ final class SessionSubscriptions {
 
     /** Returns false if it had ended before. */
     synchronized boolean remove(RouterSubscription subscription) {
+        uncounted.remove(subscription);
         return open.remove(subscription);
     }
 

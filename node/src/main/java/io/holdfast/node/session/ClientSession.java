@@ -94,8 +94,8 @@ public final class ClientSession {
         return delivery.subscribe(subscriptions);
     }
 
-    /** Completes with whether the session had a subscription of each name. */
-    public CompletableFuture<List<Boolean>> unsubscribe(List<String> names) {
+    /** See {@link SessionDelivery#unsubscribe}. */
+    public List<CompletableFuture<Boolean>> unsubscribe(List<String> names) {
         return delivery.unsubscribe(names);
     }
 

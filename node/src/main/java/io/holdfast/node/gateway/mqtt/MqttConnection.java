@@ -66,6 +66,9 @@ final class MqttConnection implements CommandConnection.Protocol {
             arrived.skipBytes(arrived.readableBytes());
             return 0;
         }
+        if (session != null && arrived.isReadable() && session.defers(arrived)) {
+            return 0;
+        }
         try {
             int size = session == null ? connectBytes(arrived) : checked(Codec.packetBytes(arrived));
             awaitsLargePacket = size > Math.max(arrived.readableBytes(), CommandConnection.LARGE_BYTES);

@@ -11,6 +11,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import java.util.concurrent.CompletableFuture;
 
 /** Handles the packets of a client that is connected. On the event loop. */
 final class MqttSession {
@@ -25,6 +26,17 @@ final class MqttSession {
         this.peer = peer;
         this.publishes = new Publishes(peer);
         this.subscribes = new Subscribes(peer, isBridge);
+    }
+
+    /** Returns true, and pauses the connection, if the first packet must wait for changes of subscriptions. Acknowledgements never wait. */
+    boolean defers(ByteBuf arrived) {
+        int type = arrived.getUnsignedByte(arrived.readerIndex()) >> 4;
+        CompletableFuture<Void> turn = subscribes.turnOf(type);
+        if (turn.isDone() || (type >= MqttMessageType.PUBACK.value() && type <= MqttMessageType.PUBCOMP.value())) {
+            return false;
+        }
+        peer.connection.pauseUntil(turn);
+        return true;
     }
 
     /**

@@ -1,34 +1,50 @@
 package io.holdfast.node.gateway.mqtt;
 
+import com.google.common.collect.Lists;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.mqtt.SentProperties.Place;
 import io.holdfast.node.session.ClientSession;
 import io.holdfast.node.session.client.Subscription;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Handles SUBSCRIBE and UNSUBSCRIBE of one client. Its later packets wait for them. On the event loop. */
+/** Handles SUBSCRIBE and UNSUBSCRIBE of one client. Its later requests of other types wait for them. On the event loop. */
 final class Subscribes {
-    static final int FILTERS_MAX = 1_000;
+    static final int FILTERS_MAX = 100_000;
 
     private static final int RESERVED_OPTIONS = 0xC0;
     private static final int RESERVED_OPTIONS_BEFORE_V5 = 0xFC;
 
     private final Peer peer;
     private final boolean isBridge;
+    private final FilterBatches<Subscription, Runnable> subscribing;
+    private final FilterBatches<String, Boolean> unsubscribing;
 
     Subscribes(Peer peer, boolean isBridge) {
         this.peer = peer;
         this.isBridge = isBridge;
+        subscribing = new FilterBatches<>(peer, peer.session::subscribe);
+        unsubscribing = new FilterBatches<>(peer, peer.session::unsubscribe);
+    }
+
+    /** Completes when a packet of this type can be handled. */
+    CompletableFuture<Void> turnOf(int type) {
+        if (type == MqttMessageType.SUBSCRIBE.value()) {
+            return unsubscribing.answered();
+        }
+        return type == MqttMessageType.UNSUBSCRIBE.value()
+                        || unsubscribing.answered().isDone()
+                ? subscribing.answered()
+                : unsubscribing.answered();
     }
 
     /** @param bytes of the whole packet */
@@ -39,16 +55,11 @@ final class Subscribes {
         int id = (int) Place.SUBSCRIBE
                 .read(packet.idAndPropertiesVariableHeader().properties())
                 .positive(MqttProperties.SUBSCRIPTION_IDENTIFIER, 0);
-        List<Subscription> subscriptions =
-                asked.stream().map(one -> Names.subscription(one, id, isBridge)).toList();
+        // The parsed filters of a large packet would take many times its size, so each batch parses its own again.
+        asked.forEach(one -> Names.subscription(one, id, isBridge));
+        List<Subscription> subscriptions = Lists.transform(asked, one -> Names.subscription(one, id, isBridge));
         int packetId = packet.variableHeader().messageId();
-        // Earlier messages of the client arrive by a new subscription only as retained ones.
-        answerAfter(List.of(peer.session.settled()), none -> {
-            if (!peer.isEnding()) {
-                List<CompletableFuture<Runnable>> results = peer.session.subscribe(subscriptions);
-                answerAfter(results, any -> subscribed(packetId, subscriptions, results));
-            }
-        });
+        subscribing.add(subscriptions, results -> subscribed(packetId, subscriptions, results));
     }
 
     private static void checkCount(int filters) {
@@ -71,17 +82,6 @@ final class Subscribes {
             }
             options -= 1 + ByteBufUtil.utf8Bytes(asked.get(i).topicFilter()) + Short.BYTES;
         }
-    }
-
-    private void answerAfter(List<? extends CompletableFuture<?>> results, Consumer<@Nullable Refusal> answer) {
-        CompletableFuture<Void> all = CompletableFuture.allOf(results.toArray(CompletableFuture[]::new));
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        peer.connection.pauseUntil(answered);
-        peer.answers.after(all, refusal -> {
-            answer.accept(refusal);
-            peer.countSubscriptions();
-            answered.complete(null);
-        });
     }
 
     private void subscribed(int packetId, List<Subscription> asked, List<CompletableFuture<Runnable>> results) {
@@ -114,13 +114,18 @@ final class Subscribes {
         checkCount(names.size());
         Place.UNSUBSCRIBE.read(packet.idAndPropertiesVariableHeader().properties());
         names.forEach(Names::filters);
-        CompletableFuture<List<Boolean>> results = peer.session.unsubscribe(names);
-        answerAfter(List.of(results), refusal -> {
+        unsubscribing.add(names, results -> {
+            Refusal refusal = results.stream()
+                    .map(Answers::refusal)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
             if (refusal != null) {
                 peer.failInsteadOfAnswer(refusal);
                 return;
             }
-            List<ReasonCode> codes = results.join().stream()
+            List<ReasonCode> codes = results.stream()
+                    .map(CompletableFuture::join)
                     .map(existed -> existed ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED)
                     .toList();
             peer.send(peer.replies.unsubscribed(packet.variableHeader().messageId(), codes));

@@ -19,13 +19,13 @@ import io.holdfast.node.security.UserRates;
 import io.holdfast.node.session.client.SessionListener;
 import io.holdfast.node.session.client.SessionRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Delivers messages to the sessions of this node. It passes the time and changes of the metadata on to them. Any thread. */
 public final class Deliveries implements AutoCloseable {
@@ -43,14 +43,19 @@ public final class Deliveries implements AutoCloseable {
      * The row of a session, as of its claim.
      *
      * @param isPersistent false if the session ends with its connection. Nothing is written then
+     * @param subscriptions by the number of their page
      */
     public record Stored(
-            boolean isPersistent, StoredSubscriptions subscriptions, DeliveryProgress progress, Writer writer) {}
+            boolean isPersistent,
+            Map<Integer, StoredSubscriptions> subscriptions,
+            DeliveryProgress progress,
+            Writer writer) {}
 
     /** Replaces parts of a session's row. */
     public interface Writer {
-        /** @param subscriptions null if they have not changed */
-        CompletableFuture<Void> save(@Nullable StoredSubscriptions subscriptions, DeliveryProgress progress);
+        /** @param pages those that have changed */
+        CompletableFuture<Void> save(
+                Map<Integer, StoredSubscriptions> pages, boolean shares, DeliveryProgress progress);
     }
 
     /**

@@ -10,41 +10,57 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.router.FallbackTopic;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.subject.SubjectFilter;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The topics from which some filters get messages: their homes, and the fallback topic. One thread at a time updates; any thread asks. */
 final class FollowedTopics {
     /** The caller matches its own filters. */
     private static final List<SubjectFilter> EVERYTHING = List.of(SubjectFilter.parse(">"));
 
+    /** Homes are searched again when one of so many filters is gone. A search for each would take quadratic time. */
+    private static final int FILTERS_PER_REMOVAL = 16;
+
     private final NodeContext node;
+    private final Collection<SubjectFilter> filters;
     private final RequestContext context;
     private volatile HomeAccess access;
 
-    /** The ids of the topics that were homes at the last update. */
-    private Set<Long> homes = Set.of();
+    /** The homes as of the last search, by the ids of their topics. */
+    private Map<Long, HomeAccess.Claims> claimed = Map.of();
 
-    private boolean hasNewFilters;
+    private @Nullable MetadataImage searched;
+    private boolean hasNewHomes;
+    private int removals;
 
     /** By the id of the topic. */
     private final Map<Long, HomeSubjects> subjects = new ConcurrentHashMap<>();
 
     /** @param isNew whether the first update refuses a home by name that the user may not consume, instead of leaving it out */
-    FollowedTopics(NodeContext node, RequestContext context, List<SubjectFilter> filters, boolean isNew) {
+    FollowedTopics(NodeContext node, RequestContext context, Collection<SubjectFilter> filters, boolean isNew) {
+        this.filters = filters;
         this.node = node;
         this.context = context;
         access = new HomeAccess(node, context, filters, isNew);
     }
 
-    /** The next update drops the homes that only the old filters have. Claims that have ended stay known. */
-    void replace(List<SubjectFilter> filters) {
-        access = new HomeAccess(node, context, filters, false);
-        hasNewFilters = true;
+    /** The owner has added this filter to the collection. */
+    void added(SubjectFilter filter) {
+        hasNewHomes |= searched != null
+                && searched.homes().overlapping(filter).stream()
+                        .anyMatch(home -> home.isByName()
+                                || !claimed.containsKey(home.topic().getTopicId()));
+    }
+
+    /** The owner has removed a filter from the collection. A later update drops the homes that no other filter has. */
+    void removed() {
+        removals++;
     }
 
     /**
@@ -53,12 +69,14 @@ final class FollowedTopics {
      * @throws Refusal if the user lacks a permission for a home by name, or has lost it
      */
     Map<Long, TopicRow> update(MetadataImage image) {
-        Map<Long, HomeAccess.Claims> claimed = access.claims(image, id -> false);
-        if (hasNewFilters) {
-            subjects.keySet().removeIf(id -> homes.contains(id) && !claimed.containsKey(id));
-            hasNewFilters = false;
+        if (searched == null
+                || searched.homes() != image.homes()
+                || searched.users() != image.users()
+                || hasNewHomes
+                || removals * FILTERS_PER_REMOVAL > filters.size()) {
+            search(image);
         }
-        homes = Set.copyOf(claimed.keySet());
+        searched = image;
         claimed.keySet().forEach(id -> subjects.computeIfAbsent(id, first -> new HomeSubjects(EVERYTHING)));
         subjects.keySet().removeIf(id -> image.topic(id) == null);
         Map<Long, TopicRow> topics = new TreeMap<>();
@@ -73,6 +91,18 @@ final class FollowedTopics {
             topics.put(fallback.getTopicId(), fallback);
         }
         return topics;
+    }
+
+    private void search(MetadataImage image) {
+        if (removals > 0 && searched != null) {
+            // By the earlier metadata, so that a home whose claim has just ended stays.
+            access = new HomeAccess(node, context, filters, false);
+            Set<Long> kept = access.claims(searched, id -> false).keySet();
+            subjects.keySet().removeIf(id -> claimed.containsKey(id) && !kept.contains(id));
+        }
+        claimed = access.claims(image, id -> false);
+        hasNewHomes = false;
+        removals = 0;
     }
 
     /** Whether permissions on subjects open this stored message. */

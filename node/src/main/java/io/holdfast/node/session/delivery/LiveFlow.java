@@ -46,7 +46,10 @@ final class LiveFlow {
         LiveReceiver receiver = new Receiver(subscribed);
         for (SubjectFilter filter : subscribed.options.filters()) {
             try {
-                subscribed.live.add(client.router().subscribe(filter, group, true, receiver, client::fail));
+                subscribed.live.add(
+                        subscribed.live.isEmpty()
+                                ? client.router().subscribe(filter, group, true, receiver, client::fail)
+                                : client.router().subscribeAlso(filter, group, receiver, client::fail));
                 subscribed.filters.add(filter);
             } catch (Refusal refusal) {
                 // A permission for a.> is enough for a/#, which then lacks the subject a.
@@ -86,7 +89,7 @@ final class LiveFlow {
 
         /** Null if the message is not for this subscription, or an overlapping one sends it. */
         private @Nullable Match match(LiveMessage message, @Nullable Object sender) {
-            if (!subscribed.isOverlapped) {
+            if (!table.mayOverlap(subscribed)) {
                 return isLeftOut(subscribed, message, sender) ? null : Match.of(subscribed.options);
             }
             boolean isByName = message.origin() == LiveMessage.Origin.LOG_BY_NAME;

@@ -11,11 +11,18 @@ import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -25,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** The retained messages that the new subscriptions of a session have not got yet. Only on the thread of the session, except {@link #sent}. */
 final class RetainedScans {
     private static final int NEWER_MAX = 10_000;
+    private static final int SCANS_PER_READ_MAX = 256;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Source retained;
@@ -32,7 +40,9 @@ final class RetainedScans {
     private final Executor thread;
     private final Timer timer;
     private final Runnable hasMessages;
-    private final Deque<Scan> scans = new ArrayDeque<>(0);
+
+    /** In the order of their numbers. */
+    private final Map<Subscribed, Scan> scans = new LinkedHashMap<>(0);
 
     /** Subjects whose new retained message the client has got live, each with the number of the newest scan at that time. */
     private final Map<Subject, Long> newer = new ConcurrentHashMap<>(0);
@@ -40,6 +50,15 @@ final class RetainedScans {
     /** The number of the newest scan; 0 while there is none. */
     private volatile long newest;
 
+    private long lastNumber;
+
+    /** It grows while all messages of the scans fit into one page. */
+    private int scansPerRead = 1;
+
+    /** Whether a subscription outside page 0 has had a scan. */
+    private boolean hasPages;
+
+    private boolean isReading;
     private boolean isStopped;
 
     /** See {@link RetainedMessages#read}. */
@@ -80,22 +99,50 @@ final class RetainedScans {
         this.hasMessages = hasMessages;
     }
 
+    /** Continues the scans that {@link #addTo} has stored. */
+    void resume(Collection<Subscribed> subscriptions, DeliveryProgress progress) {
+        Map<String, Subject> afters = new HashMap<>();
+        Set<String> named = new HashSet<>();
+        for (RetainedScan scan : progress.getScansList()) {
+            named.add(scan.getSubscription());
+            if (!scan.getAfter().isEmpty()) {
+                afters.put(scan.getSubscription(), Subject.parse(scan.getAfter()));
+            }
+        }
+        lastNumber = subscriptions.stream().mapToLong(one -> one.scan).max().orElse(0);
+        subscriptions.stream()
+                .filter(one -> progress.getFirstScan() != 0 && one.scan >= progress.getFirstScan())
+                .sorted(Comparator.comparingLong(one -> one.scan))
+                .forEach(one -> enqueue(one, afters.get(one.name())).run());
+        subscriptions.stream()
+                .filter(one -> one.page == 0 && named.contains(one.name()))
+                .forEach(one -> add(one, afters.get(one.name())).run());
+    }
+
     /** Replaces the scan of the subscription. The new one begins when the result runs. */
     Runnable add(Subscribed subscribed, @Nullable Subject after) {
         remove(subscribed);
-        Scan scan = new Scan(subscribed, newest + 1, after);
-        newest = scan.number;
-        scans.add(scan);
-        return () -> proceed(scan);
+        subscribed.scan = ++lastNumber;
+        return enqueue(subscribed, after);
     }
 
-    private void proceed(Scan scan) {
-        scan.mayRead = true;
-        hasMessages.run();
+    private Runnable enqueue(Subscribed subscribed, @Nullable Subject after) {
+        Scan scan = new Scan(subscribed, subscribed.scan, after);
+        newest = scan.number;
+        scans.put(subscribed, scan);
+        hasPages |= subscribed.page != 0;
+        return () -> {
+            scan.mayRead = true;
+            hasMessages.run();
+        };
+    }
+
+    private @Nullable Scan first() {
+        return scans.isEmpty() ? null : scans.values().iterator().next();
     }
 
     void remove(Subscribed subscribed) {
-        scans.removeIf(scan -> scan.subscribed.equals(subscribed));
+        scans.remove(subscribed);
         if (scans.isEmpty()) {
             newest = 0;
             newer.clear();
@@ -118,18 +165,18 @@ final class RetainedScans {
     /** Null if there is none now; unless it is empty, {@code hasMessages} runs when there may be. */
     @Nullable
     Outgoing poll() {
-        for (Scan scan = scans.peek(); scan != null; scan = scans.peek()) {
+        for (Scan scan = first(); scan != null; scan = first()) {
             RetainedMessages.Retained next = scan.page.poll();
             if (next != null) {
                 scan.after = next.subject();
-                if (!scan.subscribed.hides(next.subject()) && newer.getOrDefault(next.subject(), 0L) < scan.number) {
+                if (newer.getOrDefault(next.subject(), 0L) < scan.number) {
                     return Outgoing.of(
                             message(next), Match.of(scan.subscribed.options), new Outgoing.IsRetained(next.subject()));
                 }
             } else if (scan.hasLastPage) {
                 remove(scan.subscribed);
             } else {
-                if (scan.mayRead) {
+                if (scan.mayRead && !isReading) {
                     read(scan);
                 }
                 break;
@@ -138,30 +185,53 @@ final class RetainedScans {
         return null;
     }
 
-    private void read(Scan scan) {
-        scan.mayRead = false;
-        retained.read(
-                        List.copyOf(scan.subscribed.filters),
-                        scan.next,
-                        readAhead.limit().messages())
+    /** The next scans share the read, because most filters of a client with many have one message or none. */
+    private void read(Scan first) {
+        isReading = true;
+        List<Scan> readers = scans.values().stream()
+                .limit(scansPerRead)
+                .takeWhile(scan -> scan.mayRead && !scan.hasLastPage && Objects.equals(scan.next, first.next))
+                .toList();
+        List<SubjectFilter> filters = readers.stream()
+                .flatMap(scan -> scan.subscribed.filters.stream())
+                .toList();
+        retained.read(filters, first.next, readAhead.limit().messages())
                 .whenCompleteAsync(
                         (page, failure) -> {
-                            if (isStopped || !scan.equals(scans.peek())) {
+                            if (isStopped) {
                                 return;
                             }
-                            if (failure != null) {
-                                timer.schedule(() -> thread.execute(() -> proceed(scan)), RETRY_NANOS);
-                                return;
+                            if (failure == null) {
+                                take(readers, page);
+                                endRead();
+                            } else {
+                                timer.schedule(() -> thread.execute(this::endRead), RETRY_NANOS);
                             }
-                            scan.page.addAll(page.messages());
-                            readAhead.hold(page.messages().stream()
-                                    .mapToLong(one -> one.record().sizeInBytes())
-                                    .sum());
-                            scan.next = page.next();
-                            scan.hasLastPage = page.next() == null;
-                            proceed(scan);
                         },
                         thread);
+    }
+
+    /** Only the first scan takes a page that is not the last, so that the session holds one page at a time. */
+    private void take(List<Scan> readers, RetainedMessages.Page page) {
+        boolean isLast = page.next() == null;
+        scansPerRead = isLast ? Math.min(2 * scansPerRead, SCANS_PER_READ_MAX) : Math.max(1, readers.size() / 2);
+        for (Scan scan : isLast ? readers : readers.subList(0, 1)) {
+            page.messages().stream()
+                    .filter(one -> scan.subscribed.matches(one.subject()))
+                    .forEach(scan.page::add);
+            scan.next = page.next();
+            scan.hasLastPage = isLast;
+        }
+        if (!scans.isEmpty()) {
+            readAhead.hold(page.messages().stream()
+                    .mapToLong(one -> one.record().sizeInBytes())
+                    .sum());
+        }
+    }
+
+    private void endRead() {
+        isReading = false;
+        hasMessages.run();
     }
 
     /** The message that is retained now. */
@@ -182,8 +252,16 @@ final class RetainedScans {
         readAhead.hold(0);
     }
 
-    void addTo(DeliveryProgress.Builder progress) {
-        for (Scan scan : scans) {
+    /** @param ofFirstPage their scans are stored by name. The other subscriptions store the numbers of theirs */
+    void addTo(DeliveryProgress.Builder progress, List<Subscribed> ofFirstPage) {
+        Scan first = first();
+        if (first == null) {
+            return;
+        }
+        progress.setFirstScan(hasPages ? first.number : 0);
+        Set<Scan> named = new LinkedHashSet<>(List.of(first));
+        ofFirstPage.stream().map(scans::get).filter(Objects::nonNull).forEach(named::add);
+        for (Scan scan : named) {
             progress.addScans(RetainedScan.newBuilder()
                     .setSubscription(scan.subscribed.name())
                     .setAfter(Objects.toString(scan.after, "")));

@@ -4,6 +4,7 @@ import io.holdfast.consensus.SharedCall;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.node.request.Errors;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -20,33 +21,23 @@ final class Saves {
 
     private final Client client;
     private final Deliveries.Stored stored;
-    private final Supplier<StoredSubscriptions> subscriptions;
+    private final SubscriptionTable table;
     private final Supplier<DeliveryProgress> progress;
     private final SharedCall<Void> writes;
 
     /** Not all sessions write in the same tick. */
     private int ticks = ThreadLocalRandom.current().nextInt(IDLE_TICKS);
 
-    private boolean hasNewSubscriptions;
     private DeliveryProgress written;
 
-    Saves(
-            Client client,
-            Deliveries.Stored stored,
-            Supplier<StoredSubscriptions> subscriptions,
-            Supplier<DeliveryProgress> progress) {
+    Saves(Client client, Deliveries.Stored stored, SubscriptionTable table, Supplier<DeliveryProgress> progress) {
         this.client = client;
         this.stored = stored;
-        this.subscriptions = subscriptions;
+        this.table = table;
         this.progress = progress;
         written = stored.progress();
         // In a task of its own, when each message is either in flight or not taken yet.
         writes = new SharedCall<>(() -> DONE.thenComposeAsync(ok -> write(), client.thread()));
-    }
-
-    CompletableFuture<Void> saveSubscriptions() {
-        hasNewSubscriptions = true;
-        return save();
     }
 
     /** Completes when the state as of now is stored. A failure ends the connection. */
@@ -69,19 +60,18 @@ final class Saves {
 
     private CompletableFuture<Void> write() {
         DeliveryProgress now = progress.get();
-        if (!hasNewSubscriptions && now.equals(written)) {
+        Map<Integer, StoredSubscriptions> changed = table.pages.takeChanges(Offsets.of(now.getPositionsList()));
+        if (changed.isEmpty() && now.equals(written)) {
             return DONE;
         }
-        StoredSubscriptions changed = hasNewSubscriptions ? subscriptions.get() : null;
-        hasNewSubscriptions = false;
         return stored.writer()
-                .save(changed, now)
+                .save(changed, !table.shared().isEmpty(), now)
                 .whenCompleteAsync(
                         (ok, failure) -> {
                             if (failure == null) {
                                 written = now;
                             } else {
-                                hasNewSubscriptions |= changed != null;
+                                changed.keySet().forEach(table.pages::changed);
                                 client.fail(Errors.refusal(failure));
                             }
                         },

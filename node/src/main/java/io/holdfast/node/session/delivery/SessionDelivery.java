@@ -1,8 +1,8 @@
 package io.holdfast.node.session.delivery;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.DeliveryProgress;
-import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
@@ -10,17 +10,13 @@ import io.holdfast.node.session.client.Answer;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.client.Subscription;
 import io.holdfast.node.session.delivery.Flights.Flight;
-import io.holdfast.subject.Subject;
-import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -75,7 +71,7 @@ public final class SessionDelivery {
         this.onClosed = onClosed;
         flights = new Flights(receiveMax, stored.progress());
         supplies = new Supplies(resources, client, table, receiveMax, this::proceed);
-        saves = new Saves(client, stored, table::toStored, this::progress);
+        saves = new Saves(client, stored, table, this::progress);
         outflow = new Outflow(
                 client.listener(), flights, new ForOutflow(), resources.logs().timer());
         live = new LiveFlow(client, table, supplies.log::follows, supplies.retained::sent);
@@ -87,41 +83,49 @@ public final class SessionDelivery {
 
     /** Takes up the stored subscriptions. Old metadata would make it forget its positions in new homes. */
     CompletableFuture<Void> resume(Deliveries.Stored stored) {
-        if (stored.subscriptions().getSubscriptionsCount() == 0
-                && stored.progress().getFlightsCount() == 0) {
+        if (stored.subscriptions().isEmpty() && stored.progress().getFlightsCount() == 0) {
             isResumed = true;
             return DONE;
         }
-        return resources
-                .currentMetadata()
-                .thenComposeAsync(ok -> restore(stored.subscriptions(), stored.progress()), client.thread());
+        Map<Long, List<Long>> positions = Offsets.of(stored.progress().getPositionsList());
+        CompletableFuture<Void> restored = resources.currentMetadata();
+        // A task for each page leaves the thread to other connections in between.
+        for (Map.Entry<Integer, StoredSubscriptions> page :
+                stored.subscriptions().entrySet()) {
+            restored = restored.thenRunAsync(() -> restore(page.getKey(), page.getValue(), positions), client.thread());
+        }
+        return restored.thenComposeAsync(ok -> continueAt(stored.progress()), client.thread());
     }
 
-    private CompletableFuture<Void> restore(StoredSubscriptions subscriptions, DeliveryProgress progress) {
-        hasWork = true; // before the metadata are read, so that no change is missed
+    private void restore(int page, StoredSubscriptions subscriptions, Map<Long, List<Long>> positions) {
         for (StoredSubscription stored : subscriptions.getSubscriptionsList()) {
+            Subscribed subscribed = Subscribed.of(stored);
+            subscribed.page = page;
+            subscribed.reached(positions);
             try {
-                add(Subscribed.of(stored), false);
+                add(subscribed, false);
+                if (readsLogs(subscribed)) {
+                    supplies.log.subscribe(subscribed);
+                }
             } catch (Refusal refusal) {
                 // The session loses the subscription. Otherwise its client could never connect again.
                 if (refusal.reason() != ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
                     throw refusal;
                 }
+                table.pages.changed(page);
             }
         }
-        followLogs(Offsets.of(progress.getPositionsList()));
-        for (RetainedScan scan : progress.getScansList()) {
-            Subscribed subscribed = table.get(scan.getSubscription());
-            if (subscribed != null) {
-                Subject after = scan.getAfter().isEmpty() ? null : Subject.parse(scan.getAfter());
-                supplies.retained.add(subscribed, after).run();
-            }
-        }
+    }
+
+    private CompletableFuture<Void> continueAt(DeliveryProgress progress) {
+        hasWork = true; // before the metadata are read, so that no change is missed
+        supplies.log.follow(Offsets.of(progress.getPositionsList()));
+        supplies.retained.resume(table.all(), progress);
         isResumed = true;
         table.all().forEach(subscribed -> subscribed.isActive = true);
         members().forEach(ShareMember::update);
-        if (table.all().size() < subscriptions.getSubscriptionsCount()) {
-            saves.saveSubscriptions();
+        if (table.pages.hasChanges()) {
+            saves.save();
         }
         return client.router().synced();
     }
@@ -209,7 +213,7 @@ public final class SessionDelivery {
         return changed;
     }
 
-    /** Their ends are known. To follow the logs takes time for each filter of the session, so it is done once for all. */
+    /** Their ends are known. To follow the logs takes time for each topic of the session, so it is done once for all. */
     private List<CompletableFuture<Runnable>> install(List<Wanted> wanted) {
         hasWork = true;
         boolean concernsLogs = wanted.stream()
@@ -222,11 +226,16 @@ public final class SessionDelivery {
                 .map(one -> one.ends.thenApply(ends -> enter(one.options, ends, starts)))
                 .toList();
         if (concernsLogs) {
-            followLogs(starts);
+            supplies.log.follow(starts);
             Map<Long, List<Long>> positions = supplies.log.positions();
-            table.all().forEach(subscribed -> subscribed.reached(positions));
+            entered.forEach(one -> one.thenAccept(its -> its.subscribed.reached(positions)));
         }
-        return entered.stream().map(one -> one.thenCompose(this::activate)).toList();
+        // The write begins in a later task.
+        CompletableFuture<Void> ready =
+                CompletableFuture.allOf(saves.save(), client.router().synced());
+        return entered.stream()
+                .map(one -> one.thenCompose(its -> activate(its, ready)))
+                .toList();
     }
 
     private static boolean readsLogs(@Nullable Subscribed subscribed) {
@@ -238,26 +247,27 @@ public final class SessionDelivery {
         Subscribed known = table.get(options.name());
         Subscribed subscribed = known == null ? new Subscribed(options, System.currentTimeMillis()) : known;
         if (known == null) {
-            table.checkRoom(options);
+            subscribed.page = table.pageFor(options, resources.image().supports(FeatureLevel.THIRD));
             add(subscribed, true);
         }
         if (Subscribed.readsLogs(options) && !readsLogs(known)) {
             subscribed.sinceMs = System.currentTimeMillis();
             subscribed.starts = ends;
             ends.forEach(starts::putIfAbsent);
+            supplies.log.subscribe(subscribed);
+        } else if (!Subscribed.readsLogs(options) && readsLogs(known)) {
+            supplies.log.unsubscribe(subscribed);
         }
+        table.pages.changed(subscribed.page);
         subscribed.options = options;
         return new Entered(subscribed, known == null, getsRetained(options, known == null));
     }
 
-    private CompletableFuture<Runnable> activate(Entered entered) {
+    private CompletableFuture<Runnable> activate(Entered entered, CompletableFuture<Void> ready) {
         Subscribed subscribed = entered.subscribed;
         Runnable sendRetained = entered.getsRetained ? supplies.retained.add(subscribed, null) : NOTHING;
         subscribed.isActive = true;
-        return CompletableFuture.allOf(
-                        entered.isNew ? joinShare(subscribed) : DONE,
-                        saves.saveSubscriptions(),
-                        client.router().synced())
+        return CompletableFuture.allOf(entered.isNew ? joinShare(subscribed) : DONE, ready)
                 .thenApply(ok -> sendRetained);
     }
 
@@ -300,21 +310,13 @@ public final class SessionDelivery {
                         client.thread());
     }
 
-    private void followLogs(Map<Long, List<Long>> offsets) {
-        Set<SubjectFilter> filters = new HashSet<>();
-        long oldestMs = Long.MAX_VALUE;
-        for (Subscribed one : table.all()) {
-            if (Subscribed.readsLogs(one.options)) {
-                filters.addAll(one.filters);
-                oldestMs = Math.min(oldestMs, one.sinceMs);
-            }
-        }
-        supplies.log.follow(Set.copyOf(filters), oldestMs, offsets);
-    }
-
-    /** Completes with whether the session had a subscription of each name. Deliveries that have begun are completed. */
-    public CompletableFuture<List<Boolean>> unsubscribe(List<String> names) {
-        return inOrder(DONE, () -> removeAll(names)).thenCompose(stored -> stored);
+    /** Each result says whether the session had a subscription of that name. Deliveries that have begun are completed. */
+    public List<CompletableFuture<Boolean>> unsubscribe(List<String> names) {
+        CompletableFuture<List<Boolean>> removed =
+                inOrder(DONE, () -> removeAll(names)).thenCompose(stored -> stored);
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> removed.thenApply(existed -> existed.get(i)))
+                .toList();
     }
 
     private CompletableFuture<List<Boolean>> removeAll(List<String> names) {
@@ -323,18 +325,21 @@ public final class SessionDelivery {
         for (String name : names) {
             Subscribed subscribed = table.get(name);
             existed.add(subscribed != null);
-            concernsLogs |= readsLogs(subscribed);
             if (subscribed != null) {
+                if (readsLogs(subscribed)) {
+                    concernsLogs = true;
+                    supplies.log.unsubscribe(subscribed);
+                }
                 table.remove(subscribed);
                 subscribed.close();
                 supplies.retained.remove(subscribed);
             }
         }
         if (concernsLogs) {
-            followLogs(Map.of());
+            supplies.log.follow(Map.of());
         }
         proceed();
-        return (existed.contains(true) ? saves.saveSubscriptions() : DONE).thenApply(ok -> existed);
+        return (existed.contains(true) ? saves.save() : DONE).thenApply(ok -> existed);
     }
 
     /**
@@ -354,14 +359,13 @@ public final class SessionDelivery {
     private DeliveryProgress progress() {
         Map<Long, List<Long>> positions = supplies.log.positions();
         DeliveryProgress.Builder progress = DeliveryProgress.newBuilder().addAllPositions(Offsets.toStored(positions));
-        table.all().forEach(subscribed -> subscribed.reached(positions));
         flights.addTo(progress);
-        supplies.retained.addTo(progress);
+        supplies.retained.addTo(progress, table.pages.of(0));
         return progress.build();
     }
 
     private List<ShareMember> members() {
-        return table.all().stream()
+        return table.shared().stream()
                 .flatMap(subscribed -> subscribed.members.stream())
                 .toList();
     }

@@ -1,6 +1,7 @@
 package io.holdfast.node.session.delivery;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.TreeMultiset;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
@@ -12,7 +13,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +46,9 @@ final class SessionLog implements TopicCursor.Pages {
     /** Null without filters. */
     private volatile @Nullable FollowedTopics topics;
 
+    /** When each subscription was made. */
+    private final TreeMultiset<Long> subscribedMs = TreeMultiset.create();
+
     private long sinceMs;
 
     /** Topics with this id or a higher one are younger than all subscriptions. */
@@ -74,24 +77,43 @@ final class SessionLog implements TopicCursor.Pages {
         return now != null && now.follows(message);
     }
 
+    /** Call {@link #follow} after the last of some changes. */
+    void subscribe(Subscribed added) {
+        subscribedMs.add(added.sinceMs);
+        FollowedTopics followed = topics;
+        for (SubjectFilter filter : added.filters) {
+            resources.tails().readers.add(reader, filter);
+            if (followed != null) {
+                followed.added(filter);
+            }
+        }
+    }
+
+    /** Undoes {@link #subscribe}. */
+    void unsubscribe(Subscribed removed) {
+        subscribedMs.remove(removed.sinceMs);
+        FollowedTopics followed = topics;
+        for (SubjectFilter filter : removed.filters) {
+            resources.tails().readers.remove(reader, filter);
+            if (followed != null) {
+                followed.removed();
+            }
+        }
+    }
+
     /**
-     * Replaces the filters.
+     * Follows the topics of its subscriptions.
      *
-     * @param oldestMs when the oldest of their subscriptions was made
      * @param offsets where it begins in the topics that it does not follow yet, by their ids
      */
-    void follow(Set<SubjectFilter> filters, long oldestMs, Map<Long, List<Long>> offsets) {
-        sinceMs = oldestMs;
-        resources.tails().readers.set(reader, filters);
-        FollowedTopics followed = topics;
-        if (filters.isEmpty()) {
+    void follow(Map<Long, List<Long>> offsets) {
+        if (subscribedMs.isEmpty()) {
             topics = null;
             unused.clear();
         } else {
-            if (followed == null) {
-                topics = new FollowedTopics(resources.node(), client.context(), List.copyOf(filters), false);
-            } else {
-                followed.replace(List.copyOf(filters));
+            sinceMs = subscribedMs.elementSet().first();
+            if (topics == null) {
+                topics = new FollowedTopics(resources.node(), client.context(), reader.filters(), false);
             }
             unused.putAll(Maps.filterKeys(offsets, id -> !cursors.containsKey(id)));
         }
@@ -255,7 +277,7 @@ final class SessionLog implements TopicCursor.Pages {
             cursor.stop();
             resources.tails().leave(id);
         });
-        resources.tails().readers.set(reader, Set.of());
+        resources.tails().readers.removeAll(reader);
         readAhead.hold(0);
     }
 }

@@ -23,6 +23,12 @@ final class Subscribed {
     /** See {@link StoredSubscription#getStartsList}. By the id of the topic, and by partition. */
     Map<Long, List<Long>> starts = Map.of();
 
+    /** See {@link SubscriptionPages}. */
+    int page;
+
+    /** The number of its last scan of retained messages; 0 if it has had none. */
+    volatile long scan;
+
     long sinceMs;
     volatile Subscription options;
 
@@ -55,12 +61,14 @@ final class Subscribed {
                         stored.getId()),
                 stored.getSinceMs());
         subscribed.starts = Offsets.of(stored.getStartsList());
+        subscribed.scan = stored.getScan();
         return subscribed;
     }
 
     StoredSubscription toStored() {
         return toStored(options).toBuilder()
                 .setSinceMs(sinceMs)
+                .setScan(page == 0 ? 0 : scan)
                 .addAllStarts(Offsets.toStored(starts))
                 .build();
     }

@@ -1,9 +1,9 @@
 package io.holdfast.node.session.delivery;
 
-import com.google.common.collect.Sets;
 import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,11 +18,19 @@ final class TailReaders {
 
     /** One session. */
     static final class Reader {
-        private volatile Set<SubjectFilter> filters = Set.of();
+        /** Each with the number of subscriptions that have it. */
+        private final Map<SubjectFilter, Integer> filters = new ConcurrentHashMap<>(1);
+
         private volatile long sinceVersion;
 
+        /** A view, which changes with the filters. */
         Set<SubjectFilter> filters() {
-            return filters;
+            return filters.keySet();
+        }
+
+        /** Rises when it gets a new filter. */
+        long version() {
+            return sinceVersion;
         }
 
         /** Whether a search that began at this version has known all its filters. */
@@ -31,28 +39,38 @@ final class TailReaders {
         }
     }
 
-    synchronized void set(Reader reader, Set<SubjectFilter> filters) {
-        for (SubjectFilter filter : Sets.difference(reader.filters, filters)) {
-            Set<Reader> readers = Objects.requireNonNull(byFilter.get(filter));
-            readers.remove(reader);
-            if (readers.isEmpty()) {
-                byFilter.remove(filter);
-            }
+    synchronized void add(Reader reader, SubjectFilter filter) {
+        if (reader.filters.merge(filter, 1, Integer::sum) > 1) {
+            return;
         }
-        Set<SubjectFilter> added = Sets.difference(filters, reader.filters);
-        for (SubjectFilter filter : added) {
-            Set<Reader> readers = byFilter.get(filter);
-            if (readers == null) {
-                readers = ConcurrentHashMap.newKeySet(1);
-                byFilter.put(filter, readers);
-            }
-            readers.add(reader);
+        Set<Reader> readers = byFilter.get(filter);
+        if (readers == null) {
+            readers = ConcurrentHashMap.newKeySet(1);
+            byFilter.put(filter, readers);
         }
-        if (!added.isEmpty()) {
-            reader.sinceVersion = version + 1;
-            version = reader.sinceVersion;
+        readers.add(reader);
+        reader.sinceVersion = version + 1;
+        version = reader.sinceVersion;
+    }
+
+    /** Undoes one {@link #add}. */
+    void remove(Reader reader, SubjectFilter filter) {
+        if (reader.filters.computeIfPresent(filter, (same, count) -> count == 1 ? null : count - 1) == null) {
+            forget(reader, filter);
         }
-        reader.filters = filters;
+    }
+
+    void removeAll(Reader reader) {
+        reader.filters().forEach(filter -> forget(reader, filter));
+        reader.filters.clear();
+    }
+
+    private synchronized void forget(Reader reader, SubjectFilter filter) {
+        Set<Reader> readers = Objects.requireNonNull(byFilter.get(filter));
+        readers.remove(reader);
+        if (readers.isEmpty()) {
+            byFilter.remove(filter);
+        }
     }
 
     long version() {

@@ -125,6 +125,7 @@ final class TopicCursor implements Follower.Source {
             return CompletableFuture.completedFuture(recent);
         }
         Set<SubjectFilter> filters = reader.filters();
+        long version = reader.version();
         ReadRequest.Builder request = Logs.request(topic, partition, offset)
                 .setRecordsMax(limit.messages())
                 .setBytesMax(limit.bytes());
@@ -137,7 +138,7 @@ final class TopicCursor implements Follower.Source {
                 .thenApply(response -> page(read, response))
                 // A late read with the old filters would pass over the first messages of a new subscription.
                 .thenComposeAsync(
-                        page -> filters.containsAll(reader.filters())
+                        page -> request.getSubjectsCount() == 0 || version == reader.version()
                                 ? CompletableFuture.completedFuture(page)
                                 : read(partition, offset),
                         thread);

@@ -12,6 +12,7 @@ import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.StoredFlight;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
+import io.holdfast.internal.v1.SubscriptionPage;
 import io.holdfast.internal.v1.TopicOffsets;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.SubjectFilter;
@@ -58,9 +59,12 @@ final class ExportedRows {
         try {
             SessionBackup backup = SessionBackup.parseFrom(session.getState());
             SessionRow row = backup.getRow();
-            if (row.getSerializedSize() > bytesMax) {
-                throw Refusal.invalid("raise limits.batch-size: session '" + session.getClientId() + "' has "
-                        + row.getSerializedSize() + " bytes");
+            int bytes = row.getPagesList().stream()
+                    .mapToInt(SubscriptionPage::getSerializedSize)
+                    .reduce(row.toBuilder().clearPages().build().getSerializedSize(), Math::max);
+            if (bytes > bytesMax) {
+                throw Refusal.invalid(
+                        "raise limits.batch-size: session '" + session.getClientId() + "' has " + bytes + " bytes");
             }
             if (row.getClientId().equals(session.getClientId()) && isValid(row)) {
                 return backup;
@@ -105,11 +109,14 @@ final class ExportedRows {
                 topics.put(id, topic);
             }
         });
-        StoredSubscriptions.Builder subscriptions = SessionParts.subscriptions(backup.getRow()).toBuilder();
-        for (StoredSubscription.Builder subscription : subscriptions.getSubscriptionsBuilderList()) {
-            List<TopicOffsets> starts = moved(subscription.getStartsList(), topics);
-            subscription.clearStarts().addAllStarts(starts);
-        }
+        SessionRow.Builder row = backup.getRow().toBuilder().clearPages();
+        SessionParts.pages(backup.getRow()).forEach((number, page) -> {
+            if (number == 0) {
+                row.setSubscriptions(moved(page, topics).toByteString());
+            } else {
+                row.addPages(SessionParts.page(number, moved(page, topics)));
+            }
+        });
         DeliveryProgress before = SessionParts.progress(backup.getRow());
         DeliveryProgress.Builder progress = before.toBuilder()
                 .clearPositions()
@@ -123,10 +130,16 @@ final class ExportedRows {
                 progress.addFlights(flight.toBuilder().clearTopicId());
             }
         }
-        return backup.getRow().toBuilder()
-                .setSubscriptions(subscriptions.build().toByteString())
-                .setProgress(progress.build().toByteString())
-                .build();
+        return row.setProgress(progress.build().toByteString()).build();
+    }
+
+    private static StoredSubscriptions moved(StoredSubscriptions page, Map<Long, Topic> topics) {
+        StoredSubscriptions.Builder subscriptions = page.toBuilder();
+        for (StoredSubscription.Builder subscription : subscriptions.getSubscriptionsBuilderList()) {
+            List<TopicOffsets> starts = moved(subscription.getStartsList(), topics);
+            subscription.clearStarts().addAllStarts(starts);
+        }
+        return subscriptions.build();
     }
 
     private static List<TopicOffsets> moved(List<TopicOffsets> all, Map<Long, Topic> topics) {

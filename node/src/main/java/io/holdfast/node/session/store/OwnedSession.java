@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A session while one connection has it. Operations are stored in the order of the calls, exactly once, and only while no later connection
@@ -35,6 +34,9 @@ public final class OwnedSession {
     private static final int SUBSCRIPTIONS_BYTES_MAX = 256 << 10;
     private static final int PROGRESS_BYTES_MAX = 128 << 10;
 
+    /** Of all compressed pages, so that a request can restore the session. */
+    private static final int PAGES_BYTES_MAX = 10 << 20;
+
     private final ShardLink link;
     private final String clientId;
     private final long epoch;
@@ -44,6 +46,9 @@ public final class OwnedSession {
     private final BiConsumer<Ending, String> onLost;
     /** By packet id. Each future completes when the shard has the message, or has refused it. */
     private final Map<Integer, CompletableFuture<Void>> received = new ConcurrentHashMap<>();
+
+    /** By the number of the page. */
+    private final Map<Integer, Integer> pageBytes = new ConcurrentHashMap<>(0);
 
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -66,6 +71,7 @@ public final class OwnedSession {
         isResumed = answer.getExisted();
         isPersistent = claim.getClaim().getExpirySeconds() > 0;
         row.getReceivedList().forEach(packet -> received.put(packet.getPacketId(), DONE));
+        row.getPagesList().forEach(page -> pageBytes.put(page.getNumber(), page.getSerializedSize()));
     }
 
     public String clientId() {
@@ -92,9 +98,9 @@ public final class OwnedSession {
         return isPersistent || row.getReceivedCount() > 0;
     }
 
-    /** As of the claim. */
-    public StoredSubscriptions subscriptions() {
-        return SessionParts.subscriptions(row);
+    /** As of the claim. See {@link SessionParts#pages}. */
+    public Map<Integer, StoredSubscriptions> subscriptions() {
+        return SessionParts.pages(row);
     }
 
     /** As of the claim. */
@@ -102,26 +108,36 @@ public final class OwnedSession {
         return SessionParts.progress(row);
     }
 
-    /** Replaces the parts that are not null, both or none. */
+    /**
+     * Replaces some pages of subscriptions, and the progress. Call it only when the call before has its result.
+     *
+     * @param shares whether any subscription of the session is shared
+     */
     public CompletableFuture<Void> save(
-            @Nullable StoredSubscriptions subscriptions, @Nullable DeliveryProgress progress) {
-        SessionSave.Builder save = SessionSave.newBuilder();
-        if (subscriptions != null) {
-            save.setSubscriptions(subscriptions.toByteString())
-                    .setShares(subscriptions.getSubscriptionsList().stream()
-                            .anyMatch(one -> !one.getGroup().isEmpty()));
-        }
-        if (progress != null) {
-            save.setProgress(progress.toByteString());
-        }
+            Map<Integer, StoredSubscriptions> pages, boolean shares, DeliveryProgress progress) {
+        SessionSave.Builder save = SessionSave.newBuilder().setShares(shares).setProgress(progress.toByteString());
+        pages.forEach((number, subscriptions) -> {
+            if (number == 0) {
+                save.setSubscriptions(subscriptions.toByteString());
+            } else {
+                save.addPages(SessionParts.page(number, subscriptions));
+            }
+        });
+        save.getPagesList().forEach(page -> pageBytes.put(page.getNumber(), page.getSerializedSize()));
         if (save.getSubscriptions().size() > SUBSCRIPTIONS_BYTES_MAX
-                || save.getProgress().size() > PROGRESS_BYTES_MAX) {
+                || save.getProgress().size() > PROGRESS_BYTES_MAX
+                || pages.values().stream().anyMatch(page -> page.getSerializedSize() > SessionParts.PAGE_BYTES_MAX)
+                || pageBytes.values().stream().mapToLong(bytes -> bytes).sum() > PAGES_BYTES_MAX) {
             return CompletableFuture.failedFuture(Refusal.of(
                     ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
-                    "use fewer subscriptions: a session stores at most " + (SUBSCRIPTIONS_BYTES_MAX >> 10)
-                            + " KiB of them, and " + (PROGRESS_BYTES_MAX >> 10) + " KiB of positions"));
+                    "use fewer subscriptions: a session stores at most " + (PAGES_BYTES_MAX >> 20)
+                            + " MiB of them, and " + (PROGRESS_BYTES_MAX >> 10) + " KiB of positions"));
         }
-        return submit(operation().setSave(save)).thenAccept(done -> {});
+        CompletableFuture<Void> saved = DONE;
+        for (SessionSave part : SessionWriteParts.of(save.build(), link.settings.operationBytesMax())) {
+            saved = saved.thenCompose(ok -> submit(operation().setSave(part))).thenAccept(done -> {});
+        }
+        return saved;
     }
 
     /** Whether a message with this packet id would be a duplicate, as far as this connection knows. */

@@ -1,17 +1,17 @@
 package io.holdfast.node.session.store;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ReadSessionsRequest;
 import io.holdfast.internal.v1.ReadSessionsResponse;
 import io.holdfast.internal.v1.SessionBackup;
-import io.holdfast.internal.v1.SessionRestore;
 import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.SessionStep;
-import io.holdfast.internal.v1.SessionStepResult;
 import io.holdfast.internal.v1.SessionVerdict;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.WriteSessionsRequest;
+import io.holdfast.internal.v1.WriteSessionsResponse;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
@@ -83,6 +83,9 @@ final class SessionBackups {
         List<SessionBackup> backups = request.getSessionsList().stream()
                 .map(session -> ExportedRows.checked(session, leaders.operationBytesMax()))
                 .toList();
+        if (backups.stream().anyMatch(backup -> backup.getRow().getPagesCount() > 0)) {
+            FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "a session with many subscriptions");
+        }
         return topics(context, backups)
                 .thenCompose(topics -> {
                     List<SessionRow> rows = backups.stream()
@@ -119,32 +122,33 @@ final class SessionBackups {
     private CompletableFuture<Integer> write(RequestContext context, List<SessionRow> rows, List<GroupId> shards) {
         Map<GroupId, WriteSessionsRequest.Builder> writes = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {
-            writes.computeIfAbsent(
-                            shards.get(i),
-                            shard -> WriteSessionsRequest.newBuilder().setShard(ShardLeaders.named(shard)))
-                    .addSteps(SessionStep.newBuilder()
-                            .setRestore(SessionRestore.newBuilder()
-                                    .setRow(rows.get(i))
-                                    .setQuota(leaders.quota())));
+            WriteSessionsRequest.Builder write = writes.computeIfAbsent(
+                    shards.get(i), shard -> WriteSessionsRequest.newBuilder().setShard(ShardLeaders.named(shard)));
+            SessionWriteParts.of(rows.get(i), leaders.quota(), leaders.operationBytesMax())
+                    .forEach(part -> write.addStepsBuilder().setRestore(part));
         }
         return GrpcFutures.all(writes.values().stream()
-                        .map(write -> leaders.write(leaders.onBehalf(context), write.build()))
+                        .map(write -> leaders.write(leaders.onBehalf(context), write.build())
+                                .thenApply(response -> countRestored(write.getStepsList(), response)))
                         .toList())
-                .handle((responses, failure) -> {
-                    try {
-                        if (failure != null) {
-                            throw Errors.refusal(failure);
-                        }
-                        List<SessionVerdict> verdicts = responses.stream()
-                                .flatMap(response -> response.getResultsList().stream())
-                                .map(SessionStepResult::getVerdict)
-                                .filter(verdict -> verdict != SessionVerdict.SESSION_VERDICT_EXISTS)
-                                .toList();
-                        verdicts.forEach(verdict -> SessionVerdicts.check(verdict, ""));
-                        return verdicts.size();
-                    } catch (Refusal ofSome) {
-                        throw ofSome.withUnknownOutcome();
+                .handle((counts, failure) -> {
+                    if (failure != null) {
+                        throw Errors.refusal(failure).withUnknownOutcome();
                     }
+                    return counts.stream().mapToInt(count -> count).sum();
                 });
+    }
+
+    private static int countRestored(List<SessionStep> steps, WriteSessionsResponse response) {
+        int count = 0;
+        for (int i = 0; i < steps.size(); i++) {
+            SessionRow part = steps.get(i).getRestore().getRow();
+            SessionVerdict verdict = response.getResults(i).getVerdict();
+            if (verdict != SessionVerdict.SESSION_VERDICT_EXISTS) {
+                SessionVerdicts.check(verdict, part.getClientId());
+                count += part.getMissingPages() == 0 ? 1 : 0;
+            }
+        }
+        return count;
     }
 }

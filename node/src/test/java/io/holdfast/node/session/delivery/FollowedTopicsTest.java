@@ -19,6 +19,7 @@ import io.holdfast.node.session.client.Qos;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.TopicConfig;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,12 +30,14 @@ class FollowedTopicsTest {
 
     @Test
     void shouldKeepAFormerHomeWhenItsFiltersChange() throws IOException {
-        FollowedTopics topics = new FollowedTopics(NODE, RequestContext.ofNode(1), filters("a.1", "b.1"), false);
+        List<SubjectFilter> filters = new ArrayList<>(filters("a.1", "b.1"));
+        FollowedTopics topics = new FollowedTopics(NODE, RequestContext.ofNode(1), filters, false);
         topics.update(homes("a.>", "b.>"));
         MetadataImage withoutA = homes("other.>", "b.>");
         topics.update(withoutA);
 
-        topics.replace(filters("a.1"));
+        filters.remove(1);
+        topics.removed();
 
         List<TopicRow> followed = List.copyOf(topics.update(withoutA).values());
         assertThat(followed).extracting(TopicRow::getName).containsExactly("home-0");

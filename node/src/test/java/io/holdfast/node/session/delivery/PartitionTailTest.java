@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +34,8 @@ class PartitionTailTest {
     }
 
     private void subscribe(Reader reader, String... filters) {
-        readers.set(reader, Stream.of(filters).map(SubjectFilter::parse).collect(Collectors.toSet()));
+        readers.removeAll(reader);
+        Stream.of(filters).forEach(filter -> readers.add(reader, SubjectFilter.parse(filter)));
     }
 
     private void append(String... subjects) {

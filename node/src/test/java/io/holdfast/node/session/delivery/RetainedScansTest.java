@@ -93,7 +93,7 @@ class RetainedScansTest {
         poll(1);
         DeliveryProgress.Builder progress = DeliveryProgress.newBuilder();
 
-        scans.addTo(progress);
+        scans.addTo(progress, List.of());
 
         assertThat(progress.getScansList())
                 .containsExactly(RetainedScan.newBuilder()

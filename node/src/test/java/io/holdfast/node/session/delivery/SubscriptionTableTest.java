@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class SubscriptionTableTest {
     private final SubscriptionTable table = new SubscriptionTable();
+    private boolean hasPages;
 
     static Subscribed subscribed(String name, Qos qos, int id) {
         Subscribed subscribed = new Subscribed(
@@ -34,7 +35,7 @@ class SubscriptionTableTest {
 
     private Subscribed add(String name, Qos qos, int id) {
         Subscribed subscribed = subscribed(name, qos, id);
-        table.checkRoom(subscribed.options);
+        subscribed.page = table.pageFor(subscribed.options, hasPages);
         table.add(subscribed);
         return subscribed;
     }
@@ -68,7 +69,7 @@ class SubscriptionTableTest {
 
     @Test
     void shouldRefuseSubscriptionsBeyondItsLimits() {
-        for (int i = 0; i < SubscriptionTable.SUBSCRIPTIONS_MAX; i++) {
+        for (int i = 0; i < SubscriptionTable.UNPAGED_MAX; i++) {
             add("a/" + i, Qos.AT_MOST_ONCE, 0);
         }
         assertThatThrownBy(() -> add("b", Qos.AT_MOST_ONCE, 0)).isInstanceOf(Refusal.class);
@@ -76,7 +77,7 @@ class SubscriptionTableTest {
 
         assertThatThrownBy(() -> IntStream.range(0, 200).forEach(i -> add("x".repeat(500) + i, Qos.AT_MOST_ONCE, 0)))
                 .isInstanceOf(Refusal.class);
-        assertThat(table.toStored().getSerializedSize()).isBetween(120 << 10, 130 << 10);
+        assertThat(table.pages.takeChanges(Map.of()).get(0).getSerializedSize()).isBetween(120 << 10, 130 << 10);
     }
 
     @Test
@@ -89,5 +90,19 @@ class SubscriptionTableTest {
 
         assertThat(resumed.options).isEqualTo(subscribed.options);
         assertThat(resumed.starts).isEqualTo(Map.of(1L, List.of(5L, 5L)));
+    }
+
+    @Test
+    void shouldWriteOnlyThePageThatHasChangedAndFillItAgain() {
+        hasPages = true;
+        List<Subscribed> all = IntStream.range(0, 2_000)
+                .mapToObj(i -> add("a/+/" + i, Qos.AT_LEAST_ONCE, 0))
+                .toList();
+
+        table.remove(all.get(3 * SubscriptionPages.PAGE_SUBSCRIPTIONS));
+
+        assertThat(table.pages.takeChanges(Map.of())).containsOnlyKeys(3);
+        assertThat(add("a/b/+", Qos.AT_MOST_ONCE, 0).page).isEqualTo(3);
+        assertThat(all).allMatch(table::mayOverlap);
     }
 }

@@ -38,6 +38,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -93,7 +94,7 @@ class ShardLinkTest {
         OwnedSession session = connect();
         shard.isDeaf = true;
         time.pass(Duration.ofSeconds(2));
-        CompletableFuture<Void> saved = session.save(null, DeliveryProgress.getDefaultInstance());
+        CompletableFuture<Void> saved = session.save(Map.of(), false, DeliveryProgress.getDefaultInstance());
 
         time.pass(ShardLink.PATIENCE);
 
@@ -199,7 +200,8 @@ class ShardLinkTest {
                 .addSubscriptions(StoredSubscription.newBuilder().setName("x".repeat(1000)))
                 .build();
 
-        assertThat(connect().save(large, null)).isCompletedExceptionally();
+        assertThat(connect().save(Map.of(0, large), false, DeliveryProgress.getDefaultInstance()))
+                .isCompletedExceptionally();
         assertThat(endings).isEmpty();
     }
 
