@@ -14,7 +14,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -34,14 +36,17 @@ public final class SessionParts {
 
     /** The subscriptions by the numbers of their pages, in order. Each access to a value decodes its page. */
     public static Map<Integer, StoredSubscriptions> pages(SessionRow row) {
-        Map<Integer, ByteString> pages = new TreeMap<>();
+        Map<Integer, Supplier<ByteString>> pages = new TreeMap<>();
         if (!row.getSubscriptions().isEmpty()) {
-            pages.put(0, row.getSubscriptions());
+            pages.put(0, row::getSubscriptions);
         }
-        row.getPagesList().forEach(page -> pages.put(page.getNumber(), page.getSubscriptions()));
-        return Maps.transformEntries(
+        row.getPagesList().forEach(page -> pages.put(page.getNumber(), () -> inflate(page.getSubscriptions(), row)));
+        return Maps.transformValues(
                 pages,
-                (number, bytes) -> parse(StoredSubscriptions.parser(), number == 0 ? bytes : inflate(bytes, row), row));
+                bytes -> parse(
+                        StoredSubscriptions.parser(),
+                        Objects.requireNonNull(bytes).get(),
+                        row));
     }
 
     private static ByteString inflate(ByteString bytes, SessionRow row) {
