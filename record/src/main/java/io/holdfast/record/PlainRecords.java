@@ -161,6 +161,19 @@ final class PlainRecords implements AutoCloseable {
 
     // ---- decoding, after the check
 
+    long largestTimestampMs() throws InvalidBatchException {
+        ByteBuffer in = body.duplicate();
+        long largest = Long.MIN_VALUE;
+        for (int i = 0; i < count; i++) {
+            int length = Varints.readInt(in);
+            int end = in.position() + length;
+            in.get(); // attributes
+            largest = Math.max(largest, baseTimestamp + Varints.readLong(in));
+            in.position(end);
+        }
+        return largest;
+    }
+
     void forEach(IntPredicate isWanted, RecordBatch.Visitor visitor) throws InvalidBatchException {
         ByteBuffer in = body.duplicate();
         for (int i = 0; i < count; i++) {

@@ -122,6 +122,19 @@ public final class RecordBatch {
         return bytes.getLong(MAX_TIMESTAMP_AT);
     }
 
+    /** The largest timestamp of a stored or verified batch. Some clients leave it out of the header, so this may decompress the records. */
+    public long largestTimestampMs() {
+        if (maxTimestampMs() >= Math.max(0, baseTimestampMs())) {
+            return maxTimestampMs();
+        }
+        try (PlainRecords records = plain(PLAIN_BYTES_MAX)) {
+            records.check(HEADERS_MAX);
+            return records.largestTimestampMs();
+        } catch (InvalidBatchException e) {
+            return maxTimestampMs(); // as forEachStored shows such a batch
+        }
+    }
+
     public long producerId() {
         return bytes.getLong(PRODUCER_ID_AT);
     }

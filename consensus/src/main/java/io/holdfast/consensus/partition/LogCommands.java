@@ -80,11 +80,20 @@ public final class LogCommands {
      * @return the new end offset of the log
      */
     public CompletableFuture<Long> restore(
-            @Nullable Long skipFrom, long firstOffset, long appendMs, List<ByteBuffer> batches) {
+            @Nullable Long skipFrom,
+            long firstOffset,
+            long appendMs,
+            List<ByteBuffer> batches,
+            boolean indexesTimestamps) {
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(
-                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches)))
+                                replica.writes().encoder(),
+                                skipFrom,
+                                firstOffset,
+                                appendMs,
+                                batches,
+                                indexesTimestamps)))
                 .thenApply(RestoredBatches::end);
     }
 

@@ -23,6 +23,8 @@ import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.schedule.ScheduledRecord;
 import io.holdfast.consensus.session.SessionTable;
 import io.holdfast.consensus.subject.ReplicaSubjects;
+import io.holdfast.consensus.timestamp.ReplicaTimestamps;
+import io.holdfast.consensus.timestamp.TimestampTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.consensus.transaction.ReplicaTransactions;
 import io.holdfast.consensus.transaction.coordinator.TransactionTable;
@@ -48,6 +50,7 @@ public record PartitionComponents(
             DedupTable.TYPE,
             OpenTransactions.TYPE,
             RetainedTable.TYPE,
+            TimestampTable.TYPE,
             RelayTable.TYPE,
             TransactionTable.TYPE);
 
@@ -60,6 +63,8 @@ public record PartitionComponents(
                 new ReplicaConsumerGroups(replica, consumerGroups),
                 new ReplicaSchedule(replica, schedules, record -> append(replica, record)),
                 new ReplicaMessageIds(replica),
+                new ReplicaTimestamps(
+                        replica.log(), offset -> replica.ask(TimestampTable.TYPE, table -> table.from(offset))),
                 new ReplicaRelay(replica),
                 new ReplicaTransactions(replica),
                 new ReplicaCompaction(replica));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence producer and sequence number; null for a producer that is not idempotent
  */
 public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms terms) {
-    private static final int HEADER_BYTES = 112;
+    private static final int HEADER_BYTES = 124;
 
     /**
      * The place of a batch in the order of its producer.
@@ -54,6 +54,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private @Nullable SchedulePosition from;
         private boolean isPaid;
         private boolean skipsLive;
+        private @Nullable Long indexedMs;
         private boolean isRelayed;
 
         private Terms() {}
@@ -73,6 +74,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.from = from;
             copy.isPaid = isPaid;
             copy.skipsLive = skipsLive;
+            copy.indexedMs = indexedMs;
             copy.isRelayed = isRelayed;
             change.accept(copy);
             return copy;
@@ -147,6 +149,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         /** Whether live subscribers do not get the records from the log. Needs feature level 2. */
         public Terms withSkipLive(boolean skips) {
             return with(copy -> copy.skipsLive = skips);
+        }
+
+        /** Enters the batch into the partition's index of timestamps. Needs feature level 3. */
+        public Terms withTimestampOf(RecordBatch batch) {
+            return with(copy -> copy.indexedMs = batch.largestTimestampMs());
         }
 
         public @Nullable Long expectedOffset() {
@@ -277,6 +284,9 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         }
         if (terms.transaction != null) {
             header.setTransaction(terms.transaction);
+        }
+        if (terms.indexedMs != null) {
+            header.setIndexedTimestampMs(terms.indexedMs);
         }
         return header.build();
     }

@@ -18,7 +18,12 @@ public final class RestoredBatches {
 
     /** @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed */
     public static NewEntry entry(
-            EntryEncoder encoder, @Nullable Long skipFrom, long firstOffset, long appendMs, List<ByteBuffer> batches) {
+            EntryEncoder encoder,
+            @Nullable Long skipFrom,
+            long firstOffset,
+            long appendMs,
+            List<ByteBuffer> batches,
+            boolean indexesTimestamps) {
         AppendCommand.Builder append = AppendCommand.newBuilder().setBeginOffset(firstOffset);
         if (skipFrom != null) {
             append.setSkipFrom(skipFrom);
@@ -27,7 +32,8 @@ public final class RestoredBatches {
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         long offset = firstOffset;
         for (ByteBuffer batch : batches) {
-            append.addBatches(new BatchAppend(batch, null, Terms.NONE.withExpectedOffset(offset))
+            Terms terms = indexesTimestamps ? Terms.NONE.withTimestampOf(new RecordBatch(batch)) : Terms.NONE;
+            append.addBatches(new BatchAppend(batch, null, terms.withExpectedOffset(offset))
                     .header().toBuilder().setRecordCount(new RecordBatch(batch).offsetCount()));
             payload.put(batch.duplicate());
             offset += new RecordBatch(batch).offsetCount();

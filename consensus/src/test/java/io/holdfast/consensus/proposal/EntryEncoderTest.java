@@ -112,7 +112,7 @@ class EntryEncoderTest {
         BatchAppend large = batch("x".repeat(2 * EntryEncoder.KEPT_BYTES_MAX), Terms.NONE);
 
         NewEntry appended = keeping.encode(List.of(large), List.of());
-        NewEntry restored = RestoredBatches.entry(keeping, null, 0, 1, List.of(large.bytes()));
+        NewEntry restored = RestoredBatches.entry(keeping, null, 0, 1, List.of(large.bytes()), false);
 
         for (NewEntry entry : List.of(appended, restored)) {
             assertThat(entry.payload()).isEqualTo(NewEntry.IN_COMMAND);

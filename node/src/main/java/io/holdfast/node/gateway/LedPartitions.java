@@ -38,7 +38,7 @@ public final class LedPartitions {
     private final AccessControl access;
     private final GatewayOperations operations;
     private final Supplier<GatewayReads> reads;
-    /** Runs one search at a time, so that searches cannot take all threads for requests. */
+    /** Runs one step of a search at a time, so that searches cannot take all threads for requests. */
     private final Executor searches;
 
     LedPartitions(NodeContext node, GatewayOperations operations) {
@@ -79,7 +79,6 @@ public final class LedPartitions {
                 new TopicView(row, state),
                 led(row, partition.getPartition()),
                 at -> lookUp(context, partition, at, uncommitted),
-                uncommitted,
                 searches);
     }
 

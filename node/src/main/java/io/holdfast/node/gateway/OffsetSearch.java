@@ -1,10 +1,8 @@
 package io.holdfast.node.gateway;
 
-import com.google.common.primitives.Longs;
-import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
-import io.holdfast.node.log.Isolation;
+import io.holdfast.consensus.timestamp.ReplicaTimestamps;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Start;
@@ -20,16 +18,13 @@ import java.util.function.Function;
 public final class OffsetSearch {
     static final Start LATEST = Start.newBuilder().setLatest(true).build();
 
-    /** How much one request may read and decode to find records by their time. Its searches get equal shares. */
-    private static final int BYTES_MAX = 64 << 20;
-    /** Includes the wait for other searches. Clients repeat a search that takes longer. */
-    private static final Duration TIME_MAX = Duration.ofSeconds(10);
+    /** Less than the 30 s for which Kafka's clients wait. They repeat a search that takes longer. */
+    private static final Duration TIME_MAX = Duration.ofSeconds(25);
 
     private final RequestContext context;
     private final TopicView topic;
     private final PartitionReplica replica;
     private final Function<Start, CompletableFuture<Long>> lookup;
-    private final boolean uncommitted;
     private final Executor searches;
 
     /** @param lookup also confirms that the replica has all committed records */
@@ -38,13 +33,11 @@ public final class OffsetSearch {
             TopicView topic,
             PartitionReplica replica,
             Function<Start, CompletableFuture<Long>> lookup,
-            boolean uncommitted,
             Executor searches) {
         this.context = context;
         this.topic = topic;
         this.replica = replica;
         this.lookup = lookup;
-        this.uncommitted = uncommitted;
         this.searches = searches;
     }
 
@@ -67,38 +60,41 @@ public final class OffsetSearch {
         return replica.log().recordsEnd(before);
     }
 
-    /**
-     * The first record to which its producer gave this time or a later one. If the search reaches its limit, the result is the first offset
-     * that it has not examined.
-     *
-     * @param searchCount how many searches by time the request has
-     */
-    public CompletableFuture<TimedOffset> firstFrom(long timeMs, int searchCount) {
-        RecordTimes times = times(searchCount);
-        long validMs = Longs.constrainToRange(timeMs, 0, Timestamps.toMillis(Timestamps.MAX_VALUE));
-        return lookup.apply(Start.newBuilder()
-                        .setTime(Timestamps.fromMillis(validMs))
-                        .build())
-                .thenApplyAsync(
-                        from -> times.firstFrom(
-                                timeMs, from, Isolation.of(uncommitted).end(replica)),
-                        searches);
+    /** The first record to which its producer gave this time or a later one. */
+    public CompletableFuture<TimedOffset> firstFrom(long timeMs) {
+        return run(
+                end -> RecordTimes.firstFrom(replica.log(), replica.component(ReplicaTimestamps.class), end, timeMs));
     }
 
-    /**
-     * Of the records at the end of the log, the first one with the largest time.
-     *
-     * @param searchCount how many searches by time the request has
-     */
-    public CompletableFuture<TimedOffset> newest(int searchCount) {
-        RecordTimes times = times(searchCount);
-        return end().thenApplyAsync(end -> times.newest(replica.log()::offsetKeeping, end), searches);
+    /** The first record with the largest time. */
+    public CompletableFuture<TimedOffset> newest() {
+        return run(end -> RecordTimes.newest(replica.log(), replica.component(ReplicaTimestamps.class), end));
     }
 
-    private RecordTimes times(int searchCount) {
-        RequestContext search = context.withDeadline(TIME_MAX);
-        return new RecordTimes(
-                replica.log(), Math.max(1, BYTES_MAX / Math.max(1, searchCount)), () -> checkWanted(search));
+    private CompletableFuture<TimedOffset> run(Function<Long, RecordTimes> searchUntil) {
+        RequestContext limited = context.withDeadline(TIME_MAX);
+        return end().thenCompose(end -> {
+            CompletableFuture<TimedOffset> result = new CompletableFuture<>();
+            proceed(searchUntil.apply(end), limited, result);
+            return result;
+        });
+    }
+
+    /** Searches take turns, so that a long one does not hold back the others. */
+    private void proceed(RecordTimes search, RequestContext limited, CompletableFuture<TimedOffset> result) {
+        searches.execute(() -> {
+            try {
+                checkWanted(limited);
+                TimedOffset found = search.step();
+                if (found == null) {
+                    proceed(search, limited, result);
+                } else {
+                    result.complete(found);
+                }
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
     }
 
     private static void checkWanted(RequestContext search) {

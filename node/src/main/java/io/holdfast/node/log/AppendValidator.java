@@ -156,17 +156,24 @@ public final class AppendValidator {
         int records = 0;
         for (RecordBatch part : parts) {
             Sequence place = BatchPublisher.plus(sequence, records);
-            appends.add(new BatchAppend(part.bytes(), checkSequence(part, place), terms));
+            appends.add(new BatchAppend(
+                    part.bytes(),
+                    checkSequence(part, place),
+                    indexesTimestamps() ? terms.withTimestampOf(part) : terms));
             records += part.recordCount();
         }
         return appends;
+    }
+
+    private boolean indexesTimestamps() {
+        return state.image().supports(FeatureLevel.THIRD);
     }
 
     /** Restores batches from a backup to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<ByteBuffer> batches) {
         batches.forEach(batch -> check.acceptStored(state.image(), batch));
-        return leader(group).commands().restore(skipFrom, firstOffset, appendMs, batches);
+        return leader(group).commands().restore(skipFrom, firstOffset, appendMs, batches, indexesTimestamps());
     }
 
     /** Deletes the records before an offset from a partition that this node leads. Completes with the new start offset. */

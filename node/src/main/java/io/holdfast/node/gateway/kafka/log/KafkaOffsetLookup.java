@@ -32,7 +32,7 @@ public final class KafkaOffsetLookup {
     private final LedPartitions partitions;
 
     /** What holds for all partitions of a request. */
-    private record Terms(short version, boolean uncommitted, LogEnd end, int searchCount) {}
+    private record Terms(short version, boolean uncommitted, LogEnd end) {}
 
     public KafkaOffsetLookup(LedPartitions partitions) {
         this.partitions = partitions;
@@ -40,12 +40,7 @@ public final class KafkaOffsetLookup {
 
     public CompletableFuture<ListOffsetsResponseData> listOffsets(
             RequestContext context, ListOffsetsRequestData request, short version, ClientSoftware client) {
-        int searchCount = (int) request.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(one -> isSearch(one.timestamp()))
-                .count();
-        Terms terms =
-                new Terms(version, KafkaFetch.isUncommitted(request.isolationLevel()), LogEnd.of(client), searchCount);
+        Terms terms = new Terms(version, KafkaFetch.isUncommitted(request.isolationLevel()), LogEnd.of(client));
         Set<TopicPartition> named = new HashSet<>();
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         List<CompletableFuture<Boolean>> lookups = new ArrayList<>();
@@ -95,7 +90,7 @@ public final class KafkaOffsetLookup {
 
     private static CompletableFuture<TimedOffset> find(OffsetSearch search, long time, Terms terms) {
         if (isSearch(time)) {
-            return time == LARGEST_TIME ? search.newest(terms.searchCount) : search.firstFrom(time, terms.searchCount);
+            return time == LARGEST_TIME ? search.newest() : search.firstFrom(time);
         }
         return (time == EARLIEST
                         ? search.start()
