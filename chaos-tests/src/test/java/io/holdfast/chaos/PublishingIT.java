@@ -57,7 +57,12 @@ class PublishingIT {
     @BeforeAll
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(
-                3, List.of(RunningCluster.AMQP, RunningCluster.NATS, "limits.node-in-flight=2MiB"));
+                3,
+                List.of(
+                        RunningCluster.AMQP,
+                        RunningCluster.NATS,
+                        "limits.node-in-flight=2MiB",
+                        "limits.scheduled-size=1MiB"));
         client = cluster.connect();
         RunningCluster.await(
                 "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
@@ -408,6 +413,28 @@ class PublishingIT {
         assertThat(text(next(consume(owner, full, true)))).isEqualTo("result");
         assertThat(drain(owner, temporary)).containsExactly("result");
         assertThat(drain(owner, in)).isEmpty();
+    }
+
+    @Test
+    void shouldDeliverNoDelayedCopyOfACommitThatFails() throws Exception {
+        Channel owner = channel(1);
+        owner.exchangeDeclare("tx-delays", "x-delayed-message", true, false, Map.of("x-delayed-type", "direct"));
+        for (String queue : List.of("tx-roomy", "tx-crowded")) {
+            owner.queueBind(logged(owner, queue, null), "tx-delays", queue);
+        }
+        for (int i = 0; i < 2; i++) {
+            confirmed(owner, "tx-delays", "tx-crowded", headers(Map.of("x-delay", 3_600_000)), "x".repeat(600_000));
+        }
+        BasicProperties soon = headers(Map.of("x-delay", 1));
+        Channel failing = informed(2);
+        failing.txSelect();
+
+        failing.basicPublish("tx-delays", "tx-roomy", soon, "rolled back".getBytes(UTF_8));
+        failing.basicPublish("tx-delays", "tx-crowded", soon, "refused".getBytes(UTF_8));
+
+        assertThat(errorOf(failing::txCommit)).startsWith("406");
+        confirmed(owner, "tx-delays", "tx-roomy", soon, "later");
+        assertThat(text(next(consume(owner, "tx-roomy", true)))).isEqualTo("later");
     }
 
     @Test

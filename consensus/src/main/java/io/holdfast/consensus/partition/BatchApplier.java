@@ -14,6 +14,7 @@ import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchReply;
 import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.RedrivenLetter;
+import io.holdfast.internal.v1.ScheduledBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -135,8 +136,7 @@ final class BatchApplier {
             }
             return appended(endOfLog, skip);
         }
-        SchedulePosition position = schedule.add(
-                batch.getScheduled().getDueMs(), batch.getScheduled().getBatch());
+        SchedulePosition position = schedule(batch);
         enterProducer(batch, 0, position.number(), position.dueMs(), nowMs);
         ids.forEach(id -> dedup.add(id, nowMs, position.number(), position.dueMs()));
         return BatchReply.newBuilder()
@@ -144,6 +144,15 @@ final class BatchApplier {
                 .setFirstOffset(position.number())
                 .setDueMs(position.dueMs())
                 .build();
+    }
+
+    private SchedulePosition schedule(BatchHeader batch) {
+        ScheduledBatch record = batch.getScheduled();
+        if (!batch.hasTransaction()) {
+            return schedule.add(record.getDueMs(), record.getBatch());
+        }
+        transactions.join(batch.getTransaction());
+        return schedule.stage(batch.getTransaction(), record.getDueMs(), record.getBatch());
     }
 
     private void enterProducer(BatchHeader batch, int skip, long place, @Nullable Long dueMs, long nowMs) {

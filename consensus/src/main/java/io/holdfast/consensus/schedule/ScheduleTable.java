@@ -9,6 +9,9 @@ import io.holdfast.internal.v1.CancelCommand;
 import io.holdfast.internal.v1.CancelReply;
 import io.holdfast.internal.v1.ScheduleKey;
 import io.holdfast.internal.v1.ScheduleState;
+import io.holdfast.internal.v1.StagedSchedule;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,13 +26,14 @@ import java.util.TreeMap;
  * The scheduled records of a partition. Replicated state: only the apply thread changes it, and checkpoints store it. Not thread-safe,
  * except for the methods that say so.
  *
- * <p>The records are on disk ({@link ScheduleRows}). Memory holds only three counters and the positions removed since the last checkpoint,
- * so its use does not depend on the number of scheduled records.
+ * <p>The records are on disk ({@link ScheduleRows}). Memory holds only three counters, the positions of open transactions and
+ * those removed since the last checkpoint, so its use does not depend on the number of scheduled records.
  */
 public final class ScheduleTable implements ReplicatedTable {
     public static final TableType<ScheduleTable> TYPE = new TableType<>(4, ScheduleTable::new);
 
     private final ScheduleRows rows;
+    private final StagedRecords staged;
     /** Records added by the entry that is being applied. */
     private final Map<SchedulePosition, ByteString> added = new TreeMap<>();
     /** Positions removed since the last checkpoint, whose rows still exist. */
@@ -50,6 +54,7 @@ public final class ScheduleTable implements ReplicatedTable {
     ScheduleTable(ComponentRows stored) throws IOException {
         rows = new ScheduleRows(stored);
         ScheduleState state = rows.state();
+        staged = new StagedRecords(state.getStagedList());
         nextNumber = state.getNextNumber();
         records = state.getRecords();
         bytes = state.getBytes();
@@ -64,6 +69,7 @@ public final class ScheduleTable implements ReplicatedTable {
                     .setNextNumber(nextNumber)
                     .setRecords(records)
                     .setBytes(bytes)
+                    .addAllStaged(staged.rows())
                     .build();
             to.put(checkpoint, to.headKey(), state);
         }
@@ -91,14 +97,41 @@ public final class ScheduleTable implements ReplicatedTable {
 
     /** Schedules a record. {@link #flush} writes its row. */
     public SchedulePosition add(long dueMs, ByteString batch) {
+        SchedulePosition position = addRow(dueMs, batch);
+        schedule(position);
+        return position;
+    }
+
+    /** Like {@link #add}, but until the transaction commits, the record is not due, listed or counted. Only its bytes count. */
+    public SchedulePosition stage(TransactionStamp transaction, long dueMs, ByteString batch) {
+        SchedulePosition position = addRow(dueMs, batch);
+        staged.add(transaction, position, batch.size());
+        return position;
+    }
+
+    @Override
+    public void transactionEnded(TransactionEnd end, AppliedEntry entry) {
+        StagedSchedule ended = staged.end(end);
+        if (end.getCommit()) {
+            ended.getKeysList().forEach(key -> schedule(SchedulePosition.of(key)));
+        } else {
+            ended.getKeysList().forEach(key -> removed.add(SchedulePosition.of(key)));
+            bytes = bytes - ended.getBytes();
+        }
+    }
+
+    private SchedulePosition addRow(long dueMs, ByteString batch) {
         SchedulePosition position = new SchedulePosition(Math.max(0, dueMs), nextNumber++);
         added.put(position, batch);
-        records = records + 1;
         bytes = bytes + batch.size();
+        return position;
+    }
+
+    private void schedule(SchedulePosition position) {
+        records = records + 1;
         if (records == 1 || position.compareTo(lowerBound) < 0) {
             bound(position);
         }
-        return position;
     }
 
     /** Removes a record from the schedule. Returns false if it is not scheduled. */
@@ -120,7 +153,9 @@ public final class ScheduleTable implements ReplicatedTable {
     }
 
     private boolean mayBeKept(SchedulePosition position) {
-        return Long.compareUnsigned(position.number(), nextNumber) < 0 && !removed.contains(position);
+        return Long.compareUnsigned(position.number(), nextNumber) < 0
+                && !removed.contains(position)
+                && !staged.contains(position);
     }
 
     /** Writes the records that the current entry has added. */

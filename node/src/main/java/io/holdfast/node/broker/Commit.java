@@ -1,6 +1,7 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
@@ -13,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * One commit of a channel. Logged queues take part in a transaction. It cannot schedule records, so delayed copies are stored just before its
- * decision: a failure can then repeat them, but not lose them. What is only in memory follows the decision. One step follows the other.
+ * One commit of a channel. Logged queues take part in a transaction. What is only in memory follows the decision. Below
+ * feature level 3, a transaction cannot schedule records, so delayed copies are stored just before its decision. One step follows the other.
  */
 final class Commit {
     /** About the heap that the objects of a copy take. */
@@ -68,20 +69,30 @@ final class Commit {
 
     private CompletableFuture<Void> write(TransactionRef transaction) {
         TransactionSender sender = new TransactionSender(parts.router(), transaction);
+        boolean canSchedule = parts.node().state().image().supports(FeatureLevel.THIRD);
+        // Delayed copies come last, because a batch has only one kind.
+        CompletableFuture<Void> written = CompletableFuture.allOf(
+                storeInside(sender, copy -> !isDelayed(copy)),
+                storeInside(sender, copy -> canSchedule && isDelayed(copy)),
+                ChannelConsumers.acceptIn(transaction, accepted));
+        return canSchedule
+                ? written
+                : written.thenComposeAsync(
+                        ok -> storeOutside(Commit::isDelayed), parts.node().executor());
+    }
+
+    private CompletableFuture<?> storeInside(TransactionSender sender, Predicate<Copy> which) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = 0; i < messages.size(); i++) {
             int message = i;
             for (Copy copy : messages.get(i)) {
-                if (copy instanceof Copy.Logged logged && !isDelayed(copy)) {
-                    writes.add(sender.store(logged.topic(), logged.subject(), logged.record())
+                if (copy instanceof Copy.Logged logged && which.test(copy)) {
+                    writes.add(sender.store(logged.topic(), logged.subject(), logged.record(), logged.scheduled())
                             .thenAccept(result -> written(message, result)));
                 }
             }
         }
-        writes.add(ChannelConsumers.acceptIn(transaction, accepted));
-        return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
-                .thenComposeAsync(
-                        ok -> storeOutside(Commit::isDelayed), parts.node().executor());
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new));
     }
 
     private static boolean isDelayed(Copy copy) {

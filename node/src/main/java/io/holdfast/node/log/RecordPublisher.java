@@ -230,7 +230,7 @@ final class RecordPublisher {
         }
         TransactionRef transaction = request.hasTransaction() ? request.getTransaction() : null;
         if (transaction != null && records.stream().anyMatch(Record::hasDeliverAt)) {
-            throw TransactionalBatches.scheduled();
+            publisher.checkMaySchedule(context);
         }
         List<CompletableFuture<PublishResponse>> parts = new ArrayList<>();
         int from = 0;

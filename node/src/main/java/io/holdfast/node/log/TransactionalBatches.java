@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TransactionRef;
 import java.nio.ByteBuffer;
@@ -48,7 +49,10 @@ final class TransactionalBatches {
             return publisher.take(context.principal(), group, bytes, sequence, terms, scheduled);
         }
         appends.leader(group);
-        checkInside(transaction, group, sequence, scheduled);
+        checkInside(transaction, group, sequence);
+        if (scheduled) {
+            checkMaySchedule(context);
+        }
         // The permission for the transactional id protects the producer, and several users may have it.
         return gate.write(
                 context,
@@ -61,7 +65,7 @@ final class TransactionalBatches {
                         bytes,
                         sequence,
                         terms.withUser(0).withTransaction(stamp),
-                        false));
+                        scheduled));
     }
 
     /** Such a batch could take the sequences of a transaction, or fence its producer. */
@@ -73,15 +77,11 @@ final class TransactionalBatches {
         }
     }
 
-    private void checkInside(
-            TransactionRef transaction, GroupId group, @Nullable Sequence sequence, boolean scheduled) {
+    private void checkInside(TransactionRef transaction, GroupId group, @Nullable Sequence sequence) {
         if (sequence != null
                 && (sequence.getProducerId() != transaction.getProducerId()
                         || sequence.getEpoch() != transaction.getEpoch())) {
             throw Refusal.invalid("give the sequence the producer id and the epoch of its transaction");
-        }
-        if (scheduled) {
-            throw scheduled();
         }
         TopicRow topic = state.image().topic(group.topicId());
         if (topic != null && Durations.toMillis(topic.getConfig().getDedupWindow()) > 0) {
@@ -90,8 +90,15 @@ final class TransactionalBatches {
         }
     }
 
-    static Refusal scheduled() {
-        return Refusal.invalid(
-                "remove deliver_at, or send the record outside the transaction: a transaction cannot schedule records");
+    /** Only nodes may schedule records in a transaction: replicas keep their positions in memory, and a node limits their number. */
+    void checkMaySchedule(RequestContext context) {
+        if (!context.principal().isNode()) {
+            throw Refusal.invalid(
+                    "remove deliver_at, or send the record outside the transaction: a transaction cannot schedule records");
+        }
+        if (!state.image().supports(FeatureLevel.THIRD)) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE, "try again: this node does not know feature level 3 yet");
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TransactionRef;
 import java.util.HashMap;
@@ -35,11 +36,16 @@ public final class TransactionSender {
                 shared.topics(), this::send, shared.limits(), shared.executor(), shared.timer());
     }
 
-    /** The future never fails. */
-    public CompletableFuture<PublishResult> store(TopicRow topic, @Nullable Subject subject, LogRecord record) {
+    /**
+     * The future never fails.
+     *
+     * @param scheduled the same record with its due time, which needs feature level 3; null if it has none
+     */
+    public CompletableFuture<PublishResult> store(
+            TopicRow topic, @Nullable Subject subject, LogRecord record, @Nullable Record scheduled) {
         CompletableFuture<PublishResult> result = new CompletableFuture<>();
         writers.computeIfAbsent(topic.getTopicId(), id -> new TopicWriter(topic, resources))
-                .add(new Unstored(subject, record, null, result::complete));
+                .add(new Unstored(subject, record, scheduled, result::complete));
         return result;
     }
 
