@@ -10,11 +10,14 @@ import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.Subscription;
 import io.holdfast.client.SubscriptionSettings;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PollRequest;
+import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
@@ -105,6 +108,31 @@ class HiddenDamageIT {
                             () -> IntStream.range(0, RECORDS).forEach(i -> subscription.poll(RunningCluster.PATIENCE)))
                     .hasMessageContaining("no replica can read");
         }
+    }
+
+    @Test
+    void shouldSayToRetryWhileTheIntactReplicaIsAway() throws IOException {
+        fill("away", 3);
+        client.queueGroups().create("away", "work", QueueGroupConfig.builder().build());
+        cluster.stop(3);
+        flip("away", 1, 0);
+        flip("away", 2, 0);
+        PollRequest poll = PollRequest.newBuilder()
+                .setTopic("away")
+                .setGroup("work")
+                .setMember("me")
+                .build();
+
+        try {
+            assertThatThrownBy(() -> readOne("away", 1, 0)).hasMessageStartingWith("UNAVAILABLE");
+            assertThatThrownBy(() ->
+                            QueueServiceGrpc.newBlockingStub(cluster.channel(1)).poll(poll))
+                    .hasMessageStartingWith("UNAVAILABLE");
+        } finally {
+            cluster.start(3);
+        }
+
+        awaitIntact("away", 3);
     }
 
     @Test

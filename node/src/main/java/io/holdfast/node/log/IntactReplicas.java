@@ -1,19 +1,23 @@
 package io.holdfast.node.log;
 
+import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadConsistency;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -22,6 +26,9 @@ public final class IntactReplicas {
     /** A fact of DATA_DAMAGED: no replica can read the records, so it is useless to ask again. */
     public static final String EVERYWHERE = "on_all_replicas";
 
+    /** A leader resigns when it finds damage, and no replica confirms a read until the election has ended. */
+    private static final Duration PATIENCE = Duration.ofSeconds(4);
+
     private final NodeContext node;
 
     IntactReplicas(NodeContext node) {
@@ -29,7 +36,8 @@ public final class IntactReplicas {
     }
 
     /**
-     * The result of a read, or else that of the first other replica that can answer. If none can, the read's failure.
+     * The result of a read, or else that of the first other replica that can answer. Fails with DATA_DAMAGED only if each replica has
+     * the damage, and with UNAVAILABLE if one could not be asked.
      *
      * @param remote repeats the read on another node, with this consistency
      */
@@ -45,38 +53,67 @@ public final class IntactReplicas {
             // A replica that lags must not deny records that the damaged one has.
             ReadConsistency current =
                     ReadConsistency.newBuilder().setLeader(true).build();
-            List<Integer> others = new ArrayList<>(node.state().placement(group));
+            List<Integer> others = new CopyOnWriteArrayList<>(node.state().placement(group));
             others.remove((Integer) node.state().nodeId());
-            return ask(others, context, to -> remote.apply(to, current), Errors.refusal(failure), true);
+            others.removeAll(node.state().damaged().stoppedNodes(group));
+            RequestContext retries = context.withDeadline(Comparators.min(PATIENCE, context.left()));
+            return node.forwarder()
+                    .retry(
+                            retries,
+                            () -> ask(
+                                    others.iterator(),
+                                    others,
+                                    context,
+                                    to -> remote.apply(to, current),
+                                    Errors.refusal(failure)));
         });
     }
 
-    /** @param isEverywhere whether each replica that was asked so far has the damage */
+    /** @param undamaged the replicas that have not reported the damage, in this round or an earlier one */
     private <R> CompletableFuture<R> ask(
-            List<Integer> others,
+            Iterator<Integer> round,
+            List<Integer> undamaged,
             RequestContext context,
             Function<Channel, ListenableFuture<R>> request,
-            Refusal damage,
-            boolean isEverywhere) {
-        if (others.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    isEverywhere
-                            ? Refusal.of(
-                                    damage.reason(),
-                                    "restore a backup, or continue after these records: no replica can read them ("
-                                            + damage.message() + ")",
-                                    Map.of(EVERYWHERE, "true"))
-                            : damage);
+            Refusal damage) {
+        if (!round.hasNext()) {
+            return CompletableFuture.failedFuture(undamaged.isEmpty() ? everywhere(damage) : unavailable(damage));
         }
-        int other = others.get(0);
-        List<Integer> rest = others.subList(1, others.size());
+        Integer other = round.next();
         if (node.state().isDown(other)) {
-            return ask(rest, context, request, damage, false);
+            return ask(round, undamaged, context, request, damage);
         }
         return node.forwarder()
                 .runOn(context, other, () -> CompletableFuture.<R>failedFuture(damage), request)
-                .exceptionallyCompose(
-                        failure -> ask(rest, context, request, damage, isEverywhere && isDamage(failure)));
+                .exceptionallyCompose(failure -> {
+                    if (isDamage(failure)) {
+                        undamaged.remove(other);
+                    }
+                    return ask(round, undamaged, context, request, damage);
+                });
+    }
+
+    /** The failure of a request that only a leader can answer. Its damage passes if another replica can take over. */
+    public static Refusal ofLeader(ClusterState state, GroupId group, Throwable failure) {
+        Refusal refusal = Errors.refusal(failure);
+        return isDamage(refusal) && !state.damaged().nodes(group).containsAll(state.placement(group))
+                ? unavailable(refusal)
+                : refusal;
+    }
+
+    private static Refusal everywhere(Refusal damage) {
+        return Refusal.of(
+                damage.reason(),
+                "restore a backup, or continue after these records: no replica can read them (" + damage.message()
+                        + ")",
+                Map.of(EVERYWHERE, "true"));
+    }
+
+    private static Refusal unavailable(Refusal damage) {
+        return Refusal.later(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                "try again: a replica is damaged, and no intact one has answered yet (" + damage.message() + ")",
+                Duration.ofSeconds(1));
     }
 
     /** Whether a read has failed because no replica can read the records. */

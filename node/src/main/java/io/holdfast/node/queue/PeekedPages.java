@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PeekPartitionRequest;
 import io.holdfast.internal.v1.PeekPartitionResponse;
 import io.holdfast.internal.v1.QueueNodeServiceGrpc;
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
@@ -191,11 +192,15 @@ final class PeekedPages {
                     .setRecordsMax(records)
                     .setBytesMax(bytes)
                     .build();
-            return forwarder.run(
-                    context,
-                    GroupId.ofPartition(group.getTopicId(), partition),
-                    () -> local.peek(request),
-                    node -> QueueNodeServiceGrpc.newFutureStub(node).peekPartition(request));
+            GroupId id = GroupId.ofPartition(group.getTopicId(), partition);
+            return forwarder
+                    .run(
+                            context,
+                            id,
+                            () -> local.peek(request),
+                            node -> QueueNodeServiceGrpc.newFutureStub(node).peekPartition(request))
+                    .exceptionallyCompose(
+                            failure -> CompletableFuture.failedFuture(IntactReplicas.ofLeader(state, id, failure)));
         }
 
         /** Returns false if the page ends in this partition. */

@@ -13,6 +13,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PartitionFailure;
 import io.holdfast.internal.v1.QueueNodeServiceGrpc;
 import io.holdfast.internal.v1.QueueNodeServiceGrpc.QueueNodeServiceFutureStub;
+import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
@@ -188,14 +189,17 @@ final class QueueRouter {
         private void nothing(Map<Integer, List<Integer>> byLeader, List<PartitionFailure> failures, int answered) {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             ItemError lasting = lasting(failures);
-            Optional<ItemError> damage = failures.stream()
-                    .map(PartitionFailure::getError)
-                    .filter(error -> error.getReason() == ErrorReason.ERROR_REASON_DATA_DAMAGED)
+            Optional<Refusal> damage = failures.stream()
+                    .filter(one -> one.getError().getReason() == ErrorReason.ERROR_REASON_DATA_DAMAGED)
+                    .map(one -> IntactReplicas.ofLeader(
+                            state,
+                            GroupId.ofPartition(group.getTopicId(), one.getPartition()),
+                            refusal(one.getError())))
                     .findFirst();
             if (lasting != null) {
                 result.completeExceptionally(refusal(lasting));
             } else if (leftMs <= PAUSE_MS && damage.isPresent()) { // an empty answer would say that no record is ready
-                result.completeExceptionally(refusal(damage.get()));
+                result.completeExceptionally(damage.get());
             } else if (leftMs <= PAUSE_MS && answered == 0 && !failures.isEmpty()) {
                 result.completeExceptionally(refusal(failures.get(0).getError()));
             } else if (leftMs <= 0) {
