@@ -7,6 +7,7 @@ import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.Position;
+import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.v1.ListTopicsRequest;
@@ -52,6 +53,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kafka's own admin client. What it changes, Holdfast's client sees, and the other way round. */
 class KafkaAdminIT extends KafkaCluster {
@@ -306,6 +309,22 @@ class KafkaAdminIT extends KafkaCluster {
         assertThat(find(partition, OffsetSpec.maxTimestamp())).containsExactly(5L, 900L);
     }
 
+    @Test
+    void shouldFindARecordWhoseProducersClockWasAhead() throws Exception {
+        client.topics().create("ahead", 1, 3);
+        refreshMetadata();
+        long tomorrow = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            for (long time : new long[] {100, tomorrow, 200}) {
+                producer.send(new ProducerRecord<>("ahead", 0, time, "key", "value"))
+                        .get();
+            }
+        }
+
+        assertThat(find(new TopicPartition("ahead", 0), OffsetSpec.forTimestamp(tomorrow - 1)))
+                .containsExactly(1L, tomorrow);
+    }
+
     /** The offset and the time of a record. */
     private static List<Long> find(TopicPartition partition, OffsetSpec at) throws Exception {
         ListOffsetsResultInfo found = offset(partition, at);
@@ -343,6 +362,66 @@ class KafkaAdminIT extends KafkaCluster {
         admin.deleteConsumerGroups(List.of("visitors")).all().get();
 
         assertThatThrownBy(() -> describe("visitors")).hasRootCauseInstanceOf(GroupIdNotFoundException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"classic,true", "classic,false", "consumer,true"})
+    void shouldKeepRecordsForAGroupThatHasJoinedAndNotCommitted(String protocol, boolean keepsFromTheStart)
+            throws Exception {
+        String name = "kept-" + protocol + "-" + keepsFromTheStart;
+        client.topics().create(name, 1, 3);
+        if (keepsFromTheStart) {
+            retainByInterest(name);
+        }
+        refreshMetadata();
+        try (KafkaConsumer<String, String> member =
+                consumer(Map.of("group.id", name, "group.protocol", protocol, "enable.auto.commit", "false"))) {
+            member.subscribe(List.of(name));
+            TestCluster.await("the member to have its partition", TestCluster.PATIENCE, () -> {
+                member.poll(POLL);
+                return !member.assignment().isEmpty();
+            });
+            if (!keepsFromTheStart) {
+                sendAndProcess(name);
+                retainByInterest(name);
+                awaitRetention(name + "-while-joined");
+            }
+        }
+
+        sendAndProcess(name);
+        awaitRetention(name + "-after-leaving");
+
+        assertThat(start(name)).isZero();
+        admin.deleteConsumerGroups(List.of(name)).all().get();
+        TestCluster.await("the records to be deleted", TestCluster.PATIENCE, () -> start(name) > 0);
+    }
+
+    private static void retainByInterest(String topic) {
+        client.topics().update(topic, config -> config.settled(SettledRetention.INTEREST));
+    }
+
+    /** Writes a record, and commits it for another group. */
+    private static void sendAndProcess(String topic) throws Exception {
+        send(topic, 1);
+        long end = client.topics().offsets(topic, Position.latest()).get(0);
+        admin.alterConsumerGroupOffsets("fast", Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(end)))
+                .all()
+                .get();
+    }
+
+    /** Waits for two rounds of retention, which a new topic shows. */
+    private static void awaitRetention(String topic) throws Exception {
+        client.topics().create(topic, 1, 3);
+        retainByInterest(topic);
+        refreshMetadata();
+        for (long end : List.of(1L, 2L)) {
+            sendAndProcess(topic);
+            TestCluster.await("a round of retention", TestCluster.PATIENCE, () -> start(topic) == end);
+        }
+    }
+
+    private static long start(String topic) {
+        return client.topics().offsets(topic, Position.earliest()).get(0);
     }
 
     @Test

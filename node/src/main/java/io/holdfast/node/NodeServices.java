@@ -101,15 +101,15 @@ final class NodeServices {
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
         steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
         UserOperations.add(node);
-        ConsumerGroupProgress consumers = new ConsumerGroupProgress(node);
+        ConsumerGroupServices consumerGroups =
+                steps.started("consumer groups", new ConsumerGroupServices(node, transactions));
+        ConsumerGroupProgress consumers = consumerGroups.progress();
         DeadLetterPublisher deadLetters = new DeadLetterPublisher(node);
         queueGroups =
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
         steps.started("retention", new Retention(state, consumers, node.executor(), node.timer()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
-        ConsumerGroupServices consumerGroups =
-                steps.started("consumer groups", new ConsumerGroupServices(node, transactions));
         steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
         steps.started("compaction", new Compactor(state, config, base.registry));

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.consumer;
 
+import com.google.common.collect.Sets;
 import io.holdfast.consensus.Activity;
 import io.holdfast.consensus.Rates;
 import io.holdfast.consensus.Refusal;
@@ -8,6 +9,7 @@ import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.ConsumerGroupCreate;
 import io.holdfast.internal.v1.ConsumerGroupDelete;
+import io.holdfast.internal.v1.ConsumerGroupInterest;
 import io.holdfast.internal.v1.ConsumerGroupLeave;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupResult;
@@ -199,6 +201,24 @@ public final class ConsumerGroupCoordinator {
     public CompletableFuture<Void> stage(String group, ConsumerGroupStage stage) {
         return commands.change(
                         table -> GroupCommands.operation(group).setStage(stage).build())
+                .thenAccept(result -> check(group, result));
+    }
+
+    /** Changes the topics that keep records for members which only a gateway knows. Needs feature level 3. */
+    public CompletableFuture<Void> changeInterest(String group, Set<Long> addedTopicIds, Set<Long> removedTopicIds) {
+        return commands.change(table -> {
+                    ConsumerGroupState state = table.state(group);
+                    if (state == null) {
+                        throw ConsumerGroupViews.notFound(group);
+                    }
+                    return GroupCommands.operation(group)
+                            .setInterest(ConsumerGroupInterest.newBuilder()
+                                    .addAllAddedTopicIds(addedTopicIds)
+                                    .addAllRemovedTopicIds(Sets.filter(
+                                            state.interest(),
+                                            id -> removedTopicIds.contains(id) || topics.isDeleted(id))))
+                            .build();
+                })
                 .thenAccept(result -> check(group, result));
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.consensus.consumer;
 import io.holdfast.internal.v1.ConsumerGroupAssign;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.ConsumerGroupCreate;
+import io.holdfast.internal.v1.ConsumerGroupInterest;
 import io.holdfast.internal.v1.ConsumerGroupJoin;
 import io.holdfast.internal.v1.ConsumerGroupLeave;
 import io.holdfast.internal.v1.ConsumerGroupReport;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,9 @@ final class ConsumerGroupState {
     private final Map<String, GroupMember> members = new TreeMap<>();
     private final Map<Long, SubscribedTopic> topics = new TreeMap<>();
     private final Map<PartitionName, Ownership> partitions = new TreeMap<>();
+    /** The topics that keep records for members which only a gateway knows. */
+    private final Set<Long> interest = new TreeSet<>();
+
     private long version;
     private long epoch;
     private long targetEpoch;
@@ -76,6 +81,7 @@ final class ConsumerGroupState {
             Ownership one = Ownership.of(partition);
             state.partitions.put(one.name(), one);
         });
+        state.interest.addAll(row.getInterestTopicIdsList());
         state.version = row.getVersion();
         state.epoch = row.getEpoch();
         state.targetEpoch = row.getTargetEpoch();
@@ -93,6 +99,7 @@ final class ConsumerGroupState {
                 .setTargetEpoch(targetEpoch)
                 .addAllMembers(members.values().stream().map(GroupMember::row).toList())
                 .addAllTopics(topics.values())
+                .addAllInterestTopicIds(interest)
                 .addAllPartitions(
                         partitions.values().stream().map(Ownership::row).toList())
                 .build();
@@ -126,6 +133,10 @@ final class ConsumerGroupState {
 
     Map<Long, SubscribedTopic> topics() {
         return Collections.unmodifiableMap(topics);
+    }
+
+    Set<Long> interest() {
+        return Collections.unmodifiableSet(interest);
     }
 
     Collection<Ownership> partitions() {
@@ -266,12 +277,21 @@ final class ConsumerGroupState {
         members.values().forEach(member -> member.viewChanged(version)); // partitions may have been removed
     }
 
+    void changeInterest(ConsumerGroupInterest change) {
+        version++;
+        change.getRemovedTopicIdsList().forEach(interest::remove);
+        interest.addAll(change.getAddedTopicIdsList());
+    }
+
     void assign(ConsumerGroupAssign assign) {
         if (assign.getEpoch() != epoch || targetEpoch == epoch) {
             return;
         }
         version++;
         targetEpoch = epoch;
+        if (!members.isEmpty()) { // their subscriptions replace those of a gateway's members
+            interest.clear();
+        }
         Map<PartitionName, String> targets = new HashMap<>();
         for (MemberShare share : assign.getSharesList()) {
             for (PartitionRange range : share.getRangesList()) {

@@ -81,6 +81,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
                 }
             }
             case TOPICS -> state.topics(operation.getTopics());
+            case INTEREST -> state.changeInterest(operation.getInterest());
             case ASSIGN -> state.assign(operation.getAssign());
             case COMMIT -> {
                 ConsumerGroupCommit commit = operation.getCommit();

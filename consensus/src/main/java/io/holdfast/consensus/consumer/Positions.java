@@ -1,5 +1,6 @@
 package io.holdfast.consensus.consumer;
 
+import com.google.common.collect.Sets;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.v1.Start;
 import java.util.Collection;
@@ -18,7 +19,7 @@ public final class Positions {
     /**
      * The committed offsets of all groups of a shard, in the topics that they read: those to which the members subscribe or the last ones
      * did. A group that never had members reads the topics in which it has committed offsets. Restored groups, groups that an operator has
-     * prepared, and those of Kafka's consumers are like this.
+     * prepared, and those of Kafka's consumers are like this. A group also reads the topics in which a gateway has stored its interest.
      *
      * @param topicIds empty for all topics
      */
@@ -32,14 +33,18 @@ public final class Positions {
 
     /** The topics that a group reads. */
     static Set<Long> topicIds(ConsumerGroupState state) {
-        return Set.copyOf(
-                state.topics().isEmpty() ? of(state).keySet() : state.topics().keySet());
+        return state.topics().isEmpty()
+                ? Set.copyOf(of(state).keySet())
+                : Set.copyOf(Sets.union(state.topics().keySet(), state.interest()));
     }
 
     private static Map<Long, ConsumerGroupPositions.Builder> of(ConsumerGroupState state) {
         Map<Long, ConsumerGroupPositions.Builder> all = new TreeMap<>();
         state.topics().forEach((topicId, topic) -> all.put(topicId, start(state, topicId, topic.getEarlyPartitions())));
-        boolean neverHadMembers = state.members().isEmpty() && state.topics().isEmpty();
+        // A gateway's member chooses its own start, so it may need the first record of each partition.
+        state.interest().forEach(topicId -> all.put(topicId, start(state, topicId, 0)));
+        // The topics of the first member are stored one command after its join.
+        boolean neverHadMembers = state.topics().isEmpty() && (state.members().isEmpty() || state.isUnassigned());
         for (Ownership partition : state.partitions()) {
             Long committed = partition.committed();
             if (committed != null) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.v1.ConsumerGroupCommand;
 import io.holdfast.internal.v1.ConsumerGroupCreate;
+import io.holdfast.internal.v1.ConsumerGroupInterest;
 import io.holdfast.internal.v1.ConsumerGroupJoin;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
@@ -94,6 +95,40 @@ class PositionsTest {
             assertThat(group.getTopicId()).isEqualTo(8);
             assertThat(group.getCommittedList()).containsExactly(200L);
         });
+    }
+
+    @Test
+    void shouldKeepTheCommitsUntilTheTopicsOfTheFirstMemberAreStored() {
+        ConsumerGroupTable table = tableWith(
+                ConsumerGroupOperation.newBuilder().setCreate(ConsumerGroupCreate.getDefaultInstance()),
+                seek(7, 0, 100),
+                ConsumerGroupOperation.newBuilder()
+                        .setJoin(ConsumerGroupJoin.newBuilder().setMember("m").addTopics("seven")));
+
+        assertThat(Positions.of(table, List.of(7L))).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepTheInterestOfAGatewaysMembersInACheckpoint() {
+        ConsumerGroupTable table = tableWith(
+                ConsumerGroupOperation.newBuilder()
+                        .setCreate(ConsumerGroupCreate.newBuilder()
+                                .setConfig(ConsumerGroupConfig.newBuilder().setStart(LATEST))
+                                .setNextTopicId(9)),
+                ConsumerGroupOperation.newBuilder()
+                        .setInterest(ConsumerGroupInterest.newBuilder().addAllAddedTopicIds(List.of(7L, 8L))),
+                ConsumerGroupOperation.newBuilder()
+                        .setInterest(ConsumerGroupInterest.newBuilder().addRemovedTopicIds(8)),
+                seek(7, 0, 100));
+
+        assertThat(Positions.of(ConsumerGroupTable.of(List.of(table.row("g"))), List.of()))
+                .singleElement()
+                .satisfies(group -> {
+                    assertThat(needed(group.toBuilder(), 0)).hasValue(100);
+                    assertThat(needed(group.toBuilder(), 1))
+                            .as("the first record")
+                            .hasValue(5);
+                });
     }
 
     private static ConsumerGroupOperation.Builder seek(long topicId, int partition, long offset) {

@@ -15,10 +15,10 @@ public final class ConsumerGroupProgress {
     private final GroupShards shards;
     private final ShardLeaders leaders;
 
-    public ConsumerGroupProgress(NodeContext node) {
+    ConsumerGroupProgress(NodeContext node, GroupShards shards, ShardLeaders leaders) {
         this.node = node;
-        shards = new GroupShards(node.state(), node.metadata());
-        leaders = new ShardLeaders(shards, new LocalShards(node.state()), node.forwarder());
+        this.shards = shards;
+        this.leaders = leaders;
     }
 
     /**

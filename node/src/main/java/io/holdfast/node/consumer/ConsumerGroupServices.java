@@ -14,6 +14,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
     private final ConsumerGroupTicker ticker;
     private final GroupExpiry expiry;
     private final GroupOffsets offsets;
+    private final ConsumerGroupProgress progress;
     private final CoordinatedGroups coordinated;
 
     public ConsumerGroupServices(NodeContext node, TransactionGate transactions) {
@@ -23,6 +24,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
         LocalShards local = new LocalShards(state, outside);
         GroupShards shards = new GroupShards(state, node.metadata());
         ShardLeaders leaders = new ShardLeaders(shards, local, node.forwarder());
+        progress = new ConsumerGroupProgress(node, shards, leaders);
         offsets = new GroupOffsets(state, shards, local, leaders, access, transactions);
         coordinated = new CoordinatedGroups(state, shards, local, leaders, outside, access, transactions);
         GroupLag lag = new GroupLag(state, local, node.forwarder());
@@ -39,6 +41,10 @@ public final class ConsumerGroupServices implements AutoCloseable {
         registry.register("holdfast.consumer.expelled", (Gauge<Long>) () -> state.replicas().values().stream()
                 .mapToLong(replica -> replica.consumerGroups().coordinator().expelled())
                 .sum());
+    }
+
+    public ConsumerGroupProgress progress() {
+        return progress;
     }
 
     /** For gateways that know the members of a group themselves. */

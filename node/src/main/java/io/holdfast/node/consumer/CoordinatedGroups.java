@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The consumer groups that this node coordinates, for gateways whose clients have to find the coordinator themselves. What they ask is not
@@ -68,8 +69,8 @@ public final class CoordinatedGroups {
     }
 
     /** @param members whether a group has members that only the gateway knows. Must not block */
-    public void setOutsideMembers(Predicate<String> members) {
-        outside.areKnownTo(members);
+    public void setOutsideMembers(Predicate<String> members, Supplier<CompletableFuture<?>> storeSubscriptions) {
+        outside.areKnownTo(members, storeSubscriptions);
     }
 
     /** The groups of all shards that this node leads. */

@@ -30,7 +30,7 @@ public final class GroupAccess {
     }
 
     /** Whether the positions of groups decide when a topic deletes records. */
-    static boolean keepsRecordsForGroups(TopicRow topic) {
+    public static boolean keepsRecordsForGroups(TopicRow topic) {
         TopicConfig config = topic.getConfig();
         return config.getProtectUnsettled()
                 || config.getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST

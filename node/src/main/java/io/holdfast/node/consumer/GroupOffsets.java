@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -143,9 +144,29 @@ public final class GroupOffsets {
         List<OffsetRow> rows = new ArrayList<>();
         offsets.forEach(
                 (place, committed) -> rows.add(committed.offset < 0 ? forgotten(place) : row(place, committed)));
-        return write.apply(rows)
+        return creating(group, () -> write.apply(rows));
+    }
+
+    /** The subscription of a member that may be in the group. Nothing is stored yet. */
+    public OutsideSubscription subscription(RequestContext context, String group, Supplier<Set<String>> topics) {
+        return new OutsideSubscription(
+                state,
+                topics,
+                topic -> access.mayRead(context, topic),
+                topicIds -> creating(group, () -> changeInterest(group, topicIds, Set.of())));
+    }
+
+    private CompletableFuture<Void> changeInterest(String group, Set<Long> added, Set<Long> removed) {
+        return state.image().supports(FeatureLevel.THIRD)
+                ? onLeader(group, coordinator -> coordinator.changeInterest(group, added, removed))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** Creates the group if the write does not find it. */
+    private CompletableFuture<Void> creating(String group, Supplier<CompletableFuture<Void>> write) {
+        return write.get()
                 .exceptionallyCompose(failure -> isNotFound(failure)
-                        ? create(group).thenCompose(ok -> write.apply(rows))
+                        ? create(group).thenCompose(ok -> write.get())
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -189,7 +210,8 @@ public final class GroupOffsets {
         access.checkRead(context, "OffsetDelete", topicIds(places));
         ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
         places.forEach(place -> seek.addOffsets(forgotten(place)));
-        return commit(group, seek.build());
+        return commit(group, seek.build())
+                .thenCompose(ok -> changeInterest(group, Set.of(), Set.copyOf(topicIds(places))));
     }
 
     private static OffsetRow forgotten(Place place) {

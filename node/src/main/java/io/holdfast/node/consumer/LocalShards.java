@@ -86,10 +86,11 @@ final class LocalShards {
                 .thenApply(ok -> SeekInShardResponse.getDefaultInstance());
     }
 
-    /** Neither activates the shard nor prevents its hibernation. */
+    /** Neither activates the shard nor prevents its hibernation, unless a subscription must be stored first. */
     CompletableFuture<ListPositionsResponse> positions(ListPositionsRequest request) {
         PartitionReplica shard = replica(GroupId.ofPartition(request.getTopicId(), request.getShard()));
-        return shard.quietBarrier()
+        return outside.storeSubscriptions()
+                .thenCompose(ok -> shard.quietBarrier())
                 .thenApply(ok -> ListPositionsResponse.newBuilder()
                         .addAllPositions(shard.consumerGroups().positions(request.getInTopicIdsList()))
                         .build());

@@ -2,7 +2,9 @@ package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Groups whose members a gateway keeps in memory, because they assign partitions among themselves. Nobody else can join such a group, or change
@@ -10,10 +12,17 @@ import java.util.function.Predicate;
  */
 final class OutsideMembers {
     private volatile Predicate<String> hasMembers = group -> false;
+    private volatile Supplier<CompletableFuture<?>> storeSubscriptions = () -> CompletableFuture.completedFuture(null);
 
     /** @param members whether a group has members that only the gateway knows. Must not block */
-    void areKnownTo(Predicate<String> members) {
+    void areKnownTo(Predicate<String> members, Supplier<CompletableFuture<?>> storeSubscriptions) {
         hasMembers = members;
+        this.storeSubscriptions = storeSubscriptions;
+    }
+
+    /** Topics can be created, or begin to keep records for groups, after a member has joined. */
+    CompletableFuture<?> storeSubscriptions() {
+        return storeSubscriptions.get();
     }
 
     boolean areIn(String group) {

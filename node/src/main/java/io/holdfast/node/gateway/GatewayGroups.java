@@ -4,6 +4,8 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.consumer.GroupAccess;
+import io.holdfast.node.consumer.OutsideSubscription;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.GroupNames;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,13 +59,30 @@ public final class GatewayGroups {
 
     // ---- members that only the gateway knows
 
+    /** Makes topics keep their records for the group of a member. */
+    public interface Interest {
+        /** See {@link OutsideSubscription#store}. */
+        CompletableFuture<Void> store();
+    }
+
     /**
      * Keeps other members out of the groups whose members the gateway has in memory.
      *
      * @param hasMembers whether a group has such members. Must not block
+     * @param subscriptions those of all such members. Must not block
      */
-    public void setOutsideMembers(Predicate<String> hasMembers) {
-        services.coordinated().setOutsideMembers(hasMembers);
+    public void setOutsideMembers(Predicate<String> hasMembers, Supplier<List<Interest>> subscriptions) {
+        services.coordinated()
+                .setOutsideMembers(
+                        hasMembers,
+                        () -> GrpcFutures.all(subscriptions.get().stream()
+                                .map(Interest::store)
+                                .toList()));
+    }
+
+    /** The subscription of such a member, after {@link #admit}. Store it before the member joins. */
+    public Interest interest(RequestContext context, String group, Supplier<Set<String>> topics) {
+        return services.offsets().subscription(context, group, topics)::store;
     }
 
     /** The ids of the members that exclude those of the gateway; none if this node does not coordinate the group. Not for responses. */

@@ -6,16 +6,22 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.consumer.GroupAccess;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.queue.GroupConfigs;
 import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.CreateQueueGroupRequest;
+import io.holdfast.v1.CreateQueueGroupResponse;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.SettleRequest;
@@ -24,6 +30,7 @@ import io.holdfast.v1.Settlement;
 import io.holdfast.v1.WriteOutcome;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +101,35 @@ public final class GatewayQueues {
             throw Refusal.invalid("use shorter names, and at most " + TOPICS_MAX + " topics");
         }
         topics.forEach(topic -> GroupConfigs.checkName(topic, group));
+    }
+
+    /** Creates the queue group of an admitted subscription in the topics that keep records for groups. In others, the first poll does so. */
+    public CompletableFuture<?> storeInterest(String group, Collection<Long> topicIds) {
+        MetadataImage image = state.image();
+        return GrpcFutures.all(topicIds.stream()
+                .map(id -> image.topic(id))
+                .filter(Objects::nonNull)
+                .filter(topic -> GroupAccess.keepsRecordsForGroups(topic)
+                        && image.groups().get(topic.getName(), group) == null)
+                .map(topic -> create(topic.getName(), group))
+                .toList());
+    }
+
+    private CompletableFuture<CreateQueueGroupResponse> create(String topic, String group) {
+        return operations
+                .call(
+                        node.ownRequest(),
+                        QueueGroupServiceGrpc.getCreateQueueGroupMethod(),
+                        CreateQueueGroupRequest.newBuilder()
+                                .setTopic(topic)
+                                .setName(group)
+                                .build())
+                .exceptionally(failure -> switch (Errors.refusal(failure).reason()) {
+                    // If the topic cannot have the group, a poll tells the member why.
+                    case ERROR_REASON_GROUP_EXISTS, ERROR_REASON_INVALID_REQUEST ->
+                        CreateQueueGroupResponse.getDefaultInstance();
+                    default -> throw Errors.refusal(failure);
+                });
     }
 
     /**

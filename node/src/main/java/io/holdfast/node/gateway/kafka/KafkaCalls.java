@@ -228,8 +228,8 @@ final class KafkaCalls {
                 CompletableFuture.completedFuture(
                         groups.leave(from.context(), (LeaveGroupRequestData) request.body(), version));
             case SHARE_GROUP_HEARTBEAT ->
-                CompletableFuture.completedFuture(shareGroups.heartbeat(
-                        from.context(), (ShareGroupHeartbeatRequestData) request.body(), request.clientId()));
+                shareGroups.heartbeat(
+                        from.context(), (ShareGroupHeartbeatRequestData) request.body(), request.clientId());
             case SHARE_GROUP_DESCRIBE ->
                 shareGroups.describe(from.context(), (ShareGroupDescribeRequestData) request.body());
             case DESCRIBE_SHARE_GROUP_OFFSETS ->

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import io.holdfast.node.gateway.GatewayGroups.Interest;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +150,18 @@ final class ClassicGroup {
         }
         endRoundIfDue(nowNanos);
         return result;
+    }
+
+    /** Has no effect if the member could not join. */
+    void setInterest(String memberId, Interest interest) {
+        ClassicMember member = members.get(memberId);
+        if (member != null) {
+            member.interest = interest;
+        }
+    }
+
+    Stream<Interest> interests() {
+        return members.values().stream().map(one -> one.interest).filter(Objects::nonNull);
     }
 
     /** Whether the group has no room for what a member says. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import io.holdfast.node.gateway.GatewayGroups.Interest;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -64,6 +65,9 @@ final class ClassicMember {
     Joining said;
     byte[] assignment = new byte[0];
     long heardNanos;
+
+    @Nullable
+    Interest interest;
 
     @Nullable
     CompletableFuture<ClassicGroup.Joined> joining;

@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayGroups;
+import io.holdfast.node.gateway.GatewayGroups.Interest;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -16,7 +17,10 @@ import io.holdfast.v1.ErrorReason;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,9 +62,13 @@ public final class KafkaGroups implements AutoCloseable {
 
     public KafkaGroups(GatewayContext gateway) {
         this.coordinated = gateway.groups();
-        coordinated.setOutsideMembers(group -> view(group) != null);
+        coordinated.setOutsideMembers(group -> view(group) != null, this::interests);
         this.ticks =
                 new RepeatedTask(this::tick, () -> !groups.isEmpty(), TICK_MS, gateway.executor(), gateway.timer());
+    }
+
+    private synchronized List<Interest> interests() {
+        return groups.values().stream().flatMap(ClassicGroup::interests).toList();
     }
 
     private synchronized void tick() {
@@ -182,12 +190,28 @@ public final class KafkaGroups implements AutoCloseable {
                 request.rebalanceTimeoutMs() < 0
                         ? sessionNanos
                         : TimeUnit.MILLISECONDS.toNanos(request.rebalanceTimeoutMs()));
-        CompletableFuture<ClassicGroup.Joined> joined =
-                in(request.groupId(), group -> join(request.groupId(), group, request.memberId(), said));
-        if (joined == null) {
-            return CompletableFuture.completedFuture(failed(KafkaErrors.NOT_COORDINATOR, memberId, version));
-        }
-        return joined.thenApply(one -> response(one, version));
+        Interest interest = coordinated.interest(
+                context, request.groupId(), () -> Objects.requireNonNullElse(said.topics(), Set.of()));
+        CompletableFuture<Void> stored =
+                coordinated.storedMembers(request.groupId()).isEmpty()
+                        ? interest.store()
+                        : CompletableFuture.completedFuture(null); // the join is refused
+        return stored.thenCompose(ok -> join(request, said, interest))
+                .handle((joined, failure) -> failure == null
+                        ? response(joined, version)
+                        : failed(KafkaErrors.ofGroup(failure), said.memberId(), version));
+    }
+
+    private CompletableFuture<ClassicGroup.Joined> join(JoinGroupRequestData request, Joining said, Interest interest) {
+        CompletableFuture<ClassicGroup.Joined> joined = in(request.groupId(), group -> {
+            CompletableFuture<ClassicGroup.Joined> round = join(request.groupId(), group, request.memberId(), said);
+            group.setInterest(said.memberId(), interest);
+            return round;
+        });
+        return joined != null
+                ? joined
+                : CompletableFuture.completedFuture(
+                        ClassicGroup.Joined.failed(KafkaErrors.NOT_COORDINATOR, said.memberId()));
     }
 
     static JoinGroupResponseData response(ClassicGroup.Joined joined, short version) {

@@ -79,7 +79,23 @@ public final class KafkaShareGroups {
         this.permissions = permissions;
     }
 
-    public ShareGroupHeartbeatResponseData heartbeat(
+    public CompletableFuture<ShareGroupHeartbeatResponseData> heartbeat(
+            RequestContext context, ShareGroupHeartbeatRequestData request, String clientId) {
+        ShareGroupHeartbeatResponseData response = answer(context, request, clientId);
+        Said said = response.errorCode() == KafkaErrors.NONE
+                ? members.getIfPresent(new Name(request.groupId(), request.memberId()))
+                : null;
+        if (said == null) {
+            return CompletableFuture.completedFuture(response);
+        }
+        return gateway.queues()
+                .storeInterest(request.groupId(), said.partitions.keySet())
+                .handle((ok, failure) -> failure == null
+                        ? response
+                        : new ShareGroupHeartbeatResponseData().setErrorCode(KafkaErrors.ofGroup(failure)));
+    }
+
+    private ShareGroupHeartbeatResponseData answer(
             RequestContext context, ShareGroupHeartbeatRequestData request, String clientId) {
         ShareGroupHeartbeatResponseData response =
                 new ShareGroupHeartbeatResponseData().setMemberId(request.memberId());
