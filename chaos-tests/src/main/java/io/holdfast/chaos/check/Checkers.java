@@ -31,7 +31,8 @@ public final class Checkers {
                 new SubjectChecker(),
                 new AmqpChecker(),
                 new MqttChecker(),
-                new PubSubChecker());
+                new PubSubChecker(),
+                new MatrixChecker());
         Map<String, Checker> byOperation = new HashMap<>();
         for (Checker checker : all) {
             checker.operations().forEach(f -> byOperation.put(f, checker));

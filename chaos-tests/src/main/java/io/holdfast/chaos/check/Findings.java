@@ -32,6 +32,10 @@ final class Findings {
     }
 
     Verdict verdict(String checker) {
-        return new Verdict(checker, ok, doubtful, failed, Map.copyOf(anomalies), List.copyOf(examples));
+        return verdict(checker, List.of());
+    }
+
+    Verdict verdict(String checker, List<String> table) {
+        return new Verdict(checker, ok, doubtful, failed, Map.copyOf(anomalies), List.copyOf(examples), table);
     }
 }

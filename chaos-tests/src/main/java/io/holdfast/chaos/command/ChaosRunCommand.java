@@ -233,6 +233,7 @@ final class ChaosRunCommand implements Callable<Integer> {
                 own.resolve("report.html")));
         outcome.get("problems").forEach(problem -> Output.line("    " + problem.asText()));
         outcome.get("anomalies").forEach(anomaly -> Output.line("    " + anomaly.asText()));
+        outcome.get("tables").forEach(line -> Output.line("    " + line.asText()));
         if (passed && !keep) {
             deleteData(own.resolve("nodes"));
         }

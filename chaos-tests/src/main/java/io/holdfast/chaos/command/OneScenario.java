@@ -87,6 +87,7 @@ final class OneScenario {
                 .forEach((history, verdicts) -> verdicts.forEach(
                         verdict -> verdict.examples().forEach(example -> anomalies.add(history + ": " + example))));
         summary.put("anomalies", anomalies);
+        summary.put("tables", outcome.tables());
         return summary;
     }
 }

@@ -49,5 +49,6 @@ final class VerifyCommand implements Callable<Integer> {
                 verdict.doubtful(),
                 verdict.isValid() ? "no violation" : new TreeMap<>(verdict.anomalies())));
         verdict.examples().forEach(example -> Output.line("  " + example));
+        verdict.table().forEach(line -> Output.line("  " + line));
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.environment;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.google.common.net.HostAndPort;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalGateway;
 import java.io.IOException;
@@ -93,6 +94,8 @@ public final class ContainerEnvironment implements Environment {
                 "  kafka-port: " + LocalCluster.kafkaPort(API_PORT),
                 "  amqp-port: " + LocalGateway.AMQP.port(API_PORT),
                 "  mqtt-port: " + LocalGateway.MQTT.port(API_PORT),
+                "  nats-port: " + LocalGateway.NATS.port(API_PORT),
+                "  stomp-port: " + HostAndPort.fromString(stompAddress(node)).getPort(),
                 "cluster:",
                 "  initial-nodes: '" + initialNodes + "'",
                 "security: insecure"));
@@ -180,6 +183,11 @@ public final class ContainerEnvironment implements Environment {
     }
 
     @Override
+    public String httpUrl(int node) {
+        return "http://" + network.host(node) + ":" + HTTP_PORT;
+    }
+
+    @Override
     public Path dataDirectory(int node) {
         return folder.resolve("node-" + node).resolve("data");
     }
@@ -221,10 +229,8 @@ public final class ContainerEnvironment implements Environment {
 
     private boolean isReady(int node) {
         try {
-            HttpURLConnection http =
-                    (HttpURLConnection) URI.create("http://" + network.host(node) + ":" + HTTP_PORT + "/health/ready")
-                            .toURL()
-                            .openConnection();
+            HttpURLConnection http = (HttpURLConnection)
+                    URI.create(httpUrl(node) + "/health/ready").toURL().openConnection();
             http.setConnectTimeout(HTTP_TIMEOUT_MS);
             http.setReadTimeout(HTTP_TIMEOUT_MS);
             return http.getResponseCode() == HttpURLConnection.HTTP_OK;

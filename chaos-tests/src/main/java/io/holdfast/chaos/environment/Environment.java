@@ -50,6 +50,20 @@ public interface Environment extends AutoCloseable {
         return address(node, LocalGateway.MQTT);
     }
 
+    /** Address of a node for NATS clients. */
+    default String natsAddress(int node) {
+        return address(node, LocalGateway.NATS);
+    }
+
+    /** Address of a node for STOMP's clients. It follows AMQP's, because the usual distance from a high API port gives no valid port. */
+    default String stompAddress(int node) {
+        HostAndPort amqp = HostAndPort.fromString(amqpAddress(node));
+        return amqp.getHost() + ":" + (amqp.getPort() + 1);
+    }
+
+    /** URL of the HTTP port of a node, without a path. */
+    String httpUrl(int node);
+
     private String address(int node, LocalGateway gateway) {
         HostAndPort api = HostAndPort.fromString(address(node));
         return api.getHost() + ":" + gateway.port(api.getPort());

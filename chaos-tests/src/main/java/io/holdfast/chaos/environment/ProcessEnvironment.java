@@ -117,7 +117,11 @@ public final class ProcessEnvironment implements Environment {
                 "HOLDFAST_LISTEN_AMQP_PORT",
                 "" + amqpPort,
                 "HOLDFAST_LISTEN_MQTT_PORT",
-                "" + mqttPort));
+                "" + mqttPort,
+                "HOLDFAST_LISTEN_NATS_PORT",
+                "" + HostAndPort.fromString(natsAddress(id)).getPort(),
+                "HOLDFAST_LISTEN_STOMP_PORT",
+                "" + HostAndPort.fromString(stompAddress(id)).getPort()));
         Files.createDirectories(node.dataDirectory());
         if (smallDiskMebibytes > 0) {
             smallDisks.put(id, new SmallDisk(node.dataDirectory(), smallDiskMebibytes));
@@ -160,6 +164,11 @@ public final class ProcessEnvironment implements Environment {
     @Override
     public String address(int node) {
         return cluster.node(node).address();
+    }
+
+    @Override
+    public String httpUrl(int node) {
+        return cluster.node(node).httpUrl();
     }
 
     @Override

@@ -92,7 +92,9 @@ public final class Report {
         }
         page.append("<table><tr><th>history<th>checked as<th>ok<th>failed<th>unknown<th>violations</tr>");
         outcome.verdicts().forEach((history, all) -> all.forEach(verdict -> verdict(history, verdict)));
-        page.append("</table>");
+        page.append("</table><pre style=\"overflow-x:auto\">")
+                .append(escape(String.join("\n", outcome.tables())))
+                .append("</pre>");
     }
 
     private void verdict(String history, Verdict verdict) {

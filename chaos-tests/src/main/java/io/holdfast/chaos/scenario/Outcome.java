@@ -35,6 +35,14 @@ public record Outcome(
                 && verdicts.values().stream().flatMap(List::stream).allMatch(Verdict::isValid);
     }
 
+    /** The lines of the checkers' tables. */
+    public List<String> tables() {
+        return verdicts.values().stream()
+                .flatMap(List::stream)
+                .flatMap(verdict -> verdict.table().stream())
+                .toList();
+    }
+
     public long okCount() {
         return verdicts.values().stream()
                 .flatMap(List::stream)

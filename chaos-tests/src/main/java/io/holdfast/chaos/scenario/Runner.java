@@ -119,6 +119,7 @@ public final class Runner {
             // After a failure, the checkers still check everything that can be read.
             if (attempt(problems, run::mend) && goesOn) {
                 attempt(problems, () -> run.awaitProgress(OPERATIONS_BEFORE));
+                atOnce(workloads, Workload::awaitEnough, problems);
             }
             stopped = System.nanoTime();
             List<Workload> silent = atOnce(workloads, Workload::stop, problems);

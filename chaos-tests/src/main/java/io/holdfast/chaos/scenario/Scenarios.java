@@ -14,6 +14,7 @@ import io.holdfast.chaos.workload.AmqpWorkload;
 import io.holdfast.chaos.workload.KafkaWorkload;
 import io.holdfast.chaos.workload.LogShape;
 import io.holdfast.chaos.workload.LogWorkload;
+import io.holdfast.chaos.workload.MatrixWorkload;
 import io.holdfast.chaos.workload.MqttWorkload;
 import io.holdfast.chaos.workload.PrintedWorkload;
 import io.holdfast.chaos.workload.PubSubWorkload;
@@ -43,7 +44,7 @@ public final class Scenarios {
                             "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
                             ProcessScripts::kills,
                             PROCESSES)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new),
+                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new),
             Scenario.of(
                             "kill-holder",
                             "kill -9 of the node whose AMQP consumer holds a message; another consumer must get it at once",
@@ -96,7 +97,7 @@ public final class Scenarios {
                             "a node, a leader or the metadata leader is cut off from the others, but not from clients",
                             NetworkScripts::partitions,
                             LINKS)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new),
+                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new),
             Scenario.of(
                     "partition-one-way",
                     "a leader can send but not receive, or receive but not send",
@@ -130,12 +131,13 @@ public final class Scenarios {
                             "single nodes and all nodes lose power, and with it all data that was not flushed",
                             run -> PowerScripts.power(run, false),
                             POWER)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new),
+                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new),
             Scenario.of(
                             "partition-then-power",
                             "a leader or the metadata leader is cut off; then the same as power, with all nodes first",
                             PowerScripts::partitionThenPower,
                             POWER)
+                    .with(MatrixWorkload::new)
                     .smoke(),
             Scenario.of(
                             "power-torn",
@@ -267,7 +269,8 @@ public final class Scenarios {
                             "the disks of one or all nodes are nearly full, and one is completely full",
                             DiskScripts::fullDisks,
                             SMALL_DISK)
-                    .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 16MiB"),
+                    .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 16MiB")
+                    .with(MatrixWorkload::new),
             Scenario.of(
                             "mix",
                             "random kills, pauses, cuts, bad connections, losses of power and slow disks, several at a time",

@@ -131,6 +131,9 @@ public abstract class Workload implements AutoCloseable {
     /** Starts its clients. */
     public abstract void start();
 
+    /** Called after the last fault. Returns when the clients have done enough for their checker. */
+    public void awaitEnough() {}
+
     /** Reads the final state after the clients have stopped. All faults are removed and all nodes are up. */
     public abstract void readAll();
 

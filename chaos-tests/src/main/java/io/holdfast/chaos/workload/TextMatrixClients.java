@@ -1,0 +1,122 @@
+package io.holdfast.chaos.workload;
+
+import static io.holdfast.chaos.workload.MatrixWorkload.POLL;
+import static io.holdfast.chaos.workload.MatrixWorkload.TIMEOUT;
+import static io.holdfast.chaos.workload.MatrixWorkload.TOPIC;
+import static io.holdfast.chaos.workload.MatrixWorkload.topicOf;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.chaos.environment.Environment;
+import io.holdfast.chaos.workload.MatrixPublisher.Traffic;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** The clients of HTTP, NATS and STOMP in the matrix. */
+final class TextMatrixClients {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String CONNECT = "CONNECT\naccept-version:1.2\nhost:/\n\n";
+    private static final String SUBSCRIBE = "SUBSCRIBE\nid:matrix\ndestination:/topic/" + TOPIC
+            + ".#\ndurable:true\nauto-delete:false\nack:client-individual\n";
+    private static final Pattern MESSAGE = Pattern.compile("(?s).*\nack:([^\n]+).*\n\n(\\d+)");
+
+    private final Environment environment;
+
+    TextMatrixClients(Environment environment) {
+        this.environment = environment;
+    }
+
+    void postRecords(int node, Traffic traffic) throws Exception {
+        traffic.sendWith((subject, value) ->
+                post(node, "/v1/topics/" + topicOf(subject) + "/records?subject=" + subject, value));
+    }
+
+    void postMessages(int node, Traffic traffic) throws Exception {
+        traffic.sendWith((subject, value) -> post(node, "/v1/messages?subject=" + subject, value));
+    }
+
+    private void post(int node, String path, String value) throws IOException {
+        HttpURLConnection http = (HttpURLConnection)
+                URI.create(environment.httpUrl(node) + path).toURL().openConnection(Proxy.NO_PROXY);
+        http.setConnectTimeout((int) TIMEOUT.toMillis());
+        http.setReadTimeout((int) TIMEOUT.toMillis());
+        http.setRequestProperty("Content-Type", "text/plain");
+        http.setDoOutput(true);
+        http.getOutputStream().write(value.getBytes(US_ASCII));
+        try (InputStream body = http.getInputStream()) {
+            JsonNode result = JSON.readTree(body).requiredAt("/results/0");
+            if (result.has("error")) {
+                throw new IOException(result.toString());
+            }
+        }
+    }
+
+    /** A PONG without an earlier error is the acknowledgement. */
+    void publishByNats(int node, Traffic traffic) throws Exception {
+        try (TextSocket socket = new TextSocket(environment.natsAddress(node), '\n')) {
+            socket.await("INFO");
+            socket.send("CONNECT {\"verbose\":false}\r");
+            traffic.sendWith((subject, value) -> {
+                socket.send("PUB " + subject + " " + value.length() + "\r\n" + value + "\r\nPING\r");
+                socket.await("PONG", "INFO", "PING");
+            });
+        }
+    }
+
+    void sendByStomp(int node, Traffic traffic) throws Exception {
+        try (TextSocket socket = new TextSocket(environment.stompAddress(node), '\0')) {
+            logIn(socket);
+            traffic.sendWith((subject, value) -> {
+                socket.send("SEND\ndestination:/topic/" + subject + "\npersistent:true\nreceipt:r\n\n" + value);
+                socket.await("RECEIPT");
+            });
+        }
+    }
+
+    MatrixDestination durableSubscription() {
+        return new MatrixDestination() {
+            @Override
+            public void create(int node) throws IOException {
+                try (TextSocket socket = new TextSocket(environment.stompAddress(node), '\0')) {
+                    logIn(socket);
+                    socket.send(SUBSCRIBE + "receipt:r\n\n");
+                    socket.await("RECEIPT", "MESSAGE");
+                }
+            }
+
+            @Override
+            public void receive(int node, Inbox inbox) throws IOException {
+                try (TextSocket socket = new TextSocket(environment.stompAddress(node), '\0')) {
+                    logIn(socket);
+                    socket.send(SUBSCRIBE + "\n");
+                    while (inbox.wantsMore()) {
+                        Workload.pause(POLL.toMillis());
+                        receiveArrived(socket, inbox);
+                    }
+                }
+            }
+        };
+    }
+
+    private static void logIn(TextSocket socket) throws IOException {
+        socket.send(CONNECT);
+        socket.await("CONNECTED");
+    }
+
+    private static void receiveArrived(TextSocket socket, MatrixDestination.Inbox inbox) throws IOException {
+        while (socket.hasFrame()) {
+            MatchResult message = MESSAGE.matcher(socket.await("MESSAGE"))
+                    .results()
+                    .findFirst()
+                    .orElseThrow();
+            inbox.add(Long.parseLong(message.group(2)));
+            socket.send("ACK\nid:" + message.group(1) + "\n\n");
+        }
+    }
+}
