@@ -153,6 +153,31 @@ class FixtureWriterTest {
         zip(node.dataDirectory(), fixtures.resolve("ratis-" + name + ".zip"));
     }
 
+    /** What the relay to bound queues has not finished, from level 3 on. */
+    @Test
+    void writeRelay() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("relay"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level >= 3) {
+                    StoredRelay relay = new StoredRelay(client);
+                    relay.writeFirst();
+                    node.stop(PATIENCE);
+                    cluster.start(PATIENCE);
+                    relay.writeSecond();
+                    node.kill();
+                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-relay.zip"));
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     @Test
     void writeMoved() throws Exception {
         write("ratis", "moved");

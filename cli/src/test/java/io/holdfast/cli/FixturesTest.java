@@ -286,6 +286,14 @@ class FixturesTest {
     }
 
     @Test
+    void shouldContinueTheRelayFromACheckpointAndTheLog() throws Exception {
+        try (Node node = OneNode.start(unzip(3, "ratis-relay"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredRelay(client).assertAllArrive();
+        }
+    }
+
+    @Test
     void shouldRefuseTransactionsUntilTheClusterIsUpgraded() throws Exception {
         Path data = unzip(1, "shared-stopped");
 
