@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What subscribers of MQTT get, on three nodes. A last message shows that nothing else has come before it. Live messages may be lost between
@@ -248,6 +250,67 @@ class MqttDeliveryIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepTheOrderOfNamesThatChangeTheirLog(boolean isAway) throws IOException {
+        String name = "moving-" + isAway;
+        String all = name + ".>";
+        createHome(name + "-old", 1, 1);
+        List<Runnable> moves = List.of(
+                () -> {},
+                () -> createHome(name + "-new", 2, 1, all),
+                () -> client.topics().update(name + "-new", config -> config.partitions(3)),
+                () -> list(name + "-new"),
+                () -> list(name + "-old", all),
+                () -> {
+                    list(name + "-old");
+                    list(name + "-new", all);
+                });
+        List<String> sent = new ArrayList<>();
+        try (Device publisher = connect(3, name + "-publisher", 0, 10);
+                Device first = connect(1, name, KEPT, 5)) {
+            first.subscribe(name + "/+", 1);
+            if (isAway) {
+                first.leave();
+            }
+            for (Runnable move : moves) {
+                move.run();
+                List<String> messages = IntStream.range(sent.size(), sent.size() + 30)
+                        .mapToObj(i -> name + "/" + i % 5 + "=" + i)
+                        .toList();
+                publisher.publish(1, false, messages);
+                sent.addAll(messages);
+            }
+
+            try (Device reader = isAway ? resume(2, name, 5) : first) {
+                assertThat(byTopic(reader.take(sent.size()))).isEqualTo(byTopic(sent));
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepWhatATopicHasStoredUnderItsNameUntilAnotherListedIt() throws IOException {
+        createHome("named", 1, 1);
+        try (Device publisher = connect(3, "named-publisher", 0, 10)) {
+            try (Device first = connect(1, "named", KEPT, 5)) {
+                first.subscribe("named", 1);
+            }
+            awaitAbsence(1, "named");
+            publisher.publish(1, "named=1");
+            createHome("named-next", 1, 1, "named");
+            publisher.publish(1, "named=2", "named=3");
+        }
+
+        try (Device second = resume(2, "named", 5)) {
+            assertThat(second.take(2)).containsExactly("named=1", "named=2");
+        }
+    }
+
+    private static void list(String topic, String... subjects) {
+        client.topics().update(topic, config -> config.subjects(subjects));
+        awaitMetadata(topic);
+    }
+
     private static Map<String, List<String>> byTopic(List<String> messages) {
         return messages.stream().collect(Collectors.groupingBy(text -> text.substring(0, text.indexOf('='))));
     }
@@ -325,6 +388,7 @@ class MqttDeliveryIT {
         awaitAbsence(1, "later-1");
         createHome("later", 1, 1, "later.>");
         write("later", List.of("later/a=1"));
+        list("later");
 
         try (Device other = connect(2, "later-2", 0, 1)) {
             other.subscribe(share, 1);

@@ -115,6 +115,27 @@ class SubscribeIT {
     }
 
     @Test
+    void shouldContinueInAFormerHomeBeforeTheNextOne() {
+        createHome("moved-to", 1, 1);
+        createHome("moved-from", 2, 1, "moved.>");
+        String position;
+        try (GrpcSubscriber subscriber = subscribe(3, to("moved.>"))) {
+            position = subscriber.position;
+        }
+        List<String> messages = numbered("moved.", List.of("a", "b", "c"), 60, 30_000);
+        publish(1, messages.subList(0, 50));
+        client.topics().update("moved-from", config -> config.subjects("moved-not"));
+        client.topics().update("moved-to", config -> config.subjects("moved.>"));
+        spread("moved-to");
+        publish(1, messages.subList(50, 60));
+
+        try (GrpcSubscriber resumed = subscribe(2, to("moved.>").setAfter(position))) {
+            assertThat(bySubject(resumed.take(60)))
+                    .isEqualTo(bySubject(messages.stream().map(String::strip).toList()));
+        }
+    }
+
+    @Test
     void shouldFollowHomesAndPartitionsThatComeAndGo() {
         createHome("later-old", 1, 1);
         String first;

@@ -1,15 +1,21 @@
 package io.holdfast.consensus.metadata;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.MetadataResult;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Decides whether a topic can list subjects beside the other topics. The metadata group decides, so one of two racing claims fails. */
 public final class SubjectClaims {
     /** Of all topics together. Every node holds them in memory. */
     public static final int FILTERS_MAX = 10_000;
+
+    /** Of one topic. It forgets the oldest ones. */
+    static final int ENDED_MAX = 200;
 
     private SubjectClaims() {}
 
@@ -37,6 +43,23 @@ public final class SubjectClaims {
             throw Refusal.invalid("list subjects with fewer filters, such as orders.>: all topics together may have "
                     + FILTERS_MAX + " filters");
         }
+    }
+
+    /** Notes in a changed topic which claims have begun or ended. */
+    static TopicRow recorded(TopicRow topic, List<String> listedBefore, long nowMs) {
+        List<String> listed = topic.getConfig().getSubjectsList();
+        List<EndedClaim> ended = new ArrayList<>(topic.getEndedClaimsList());
+        listedBefore.stream()
+                .filter(filter -> !listed.contains(filter))
+                .forEach(filter -> ended.add(EndedClaim.newBuilder()
+                        .setFilter(filter)
+                        .setEndedMs(nowMs)
+                        .build()));
+        return topic.toBuilder()
+                .setClaimedMs(listedBefore.containsAll(listed) ? topic.getClaimedMs() : nowMs)
+                .clearEndedClaims()
+                .addAllEndedClaims(ended.subList(Math.max(0, ended.size() - ENDED_MAX), ended.size()))
+                .build();
     }
 
     /** Whether {@link #check} refuses a command. If so, the reply says why. */

@@ -22,18 +22,21 @@ public final class SubjectHomes {
     /** The topic that stores messages which must be stored, but have no home. It is not the home of their subjects. */
     public static final String FALLBACK = "holdfast-mqtt";
 
-    static final SubjectHomes NONE = new SubjectHomes(Map.of(), new FilterMap<>());
+    static final SubjectHomes NONE = new SubjectHomes(Map.of(), new FilterMap<>(), FormerHomes.NONE);
 
     private final Map<String, TopicRow> topics;
     /** The name of the topic that lists each filter. Never changed, so later instances share it while the lists stay the same. */
     private final FilterMap<String> listed;
 
+    private final FormerHomes former;
+
     /** @param isByName whether the subject is the topic's name, and no topic lists it */
     public record Home(TopicRow topic, boolean isByName) {}
 
-    private SubjectHomes(Map<String, TopicRow> topics, FilterMap<String> listed) {
+    private SubjectHomes(Map<String, TopicRow> topics, FilterMap<String> listed, FormerHomes former) {
         this.topics = topics;
         this.listed = listed;
+        this.former = former;
     }
 
     /** @param changed the names of the topics that are new, different or gone in {@code next} */
@@ -41,8 +44,9 @@ public final class SubjectHomes {
         List<String> relisted = changed.stream()
                 .filter(name -> !filters(topics, name).equals(filters(next, name)))
                 .toList();
+        FormerHomes nextFormer = former.with(topics, next, changed);
         if (relisted.isEmpty()) {
-            return new SubjectHomes(next, listed);
+            return new SubjectHomes(next, listed, nextFormer);
         }
         FilterMap<String> copy = listed.copy();
         for (String name : relisted) {
@@ -51,7 +55,7 @@ public final class SubjectHomes {
         for (String name : relisted) {
             filters(next, name).forEach(filter -> copy.put(SubjectFilter.parse(filter), name));
         }
-        return new SubjectHomes(next, copy);
+        return new SubjectHomes(next, copy, nextFormer);
     }
 
     private static List<String> filters(Map<String, TopicRow> topics, String name) {
@@ -92,11 +96,16 @@ public final class SubjectHomes {
         return named == null ? names.stream().map(this::listing).toList() : List.of(named);
     }
 
+    public FormerHomes former() {
+        return former;
+    }
+
     private Home listing(String name) {
         return new Home(Objects.requireNonNull(topics.get(name)), false);
     }
 
-    private @Nullable Home byName(String name) {
+    /** The home of the subject with this name while no topic lists it. */
+    public @Nullable Home byName(String name) {
         TopicRow topic = topics.get(name);
         return topic == null || topic.getDeadLettersOf() != 0 || Topics.isSystem(name) ? null : new Home(topic, true);
     }

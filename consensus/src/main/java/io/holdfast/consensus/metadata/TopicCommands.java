@@ -61,6 +61,7 @@ final class TopicCommands {
                         .map(image.engines()::onTarget)
                         .toList())
                 .setSplitVersion(hasKeys ? context.index() : 0)
+                .setClaimedMs(command.getRecordsClaims() ? context.nowMs() : 0)
                 .setVersion(context.index())
                 .build();
         if (command.hasLeaderEpoch()) {
@@ -124,6 +125,9 @@ final class TopicCommands {
                 .setReplicas(replicas)
                 .setVersion(context.index())
                 .build();
+        if (command.getRecordsClaims()) {
+            topic = SubjectClaims.recorded(topic, existing.getConfig().getSubjectsList(), context.nowMs());
+        }
         context.reply().setTopic(topic);
         return image.with(context.index(), topics.with(topic));
     }

@@ -1,6 +1,7 @@
 package io.holdfast.node.admin;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -134,7 +135,8 @@ final class TopicUpdates {
                 .setName(request.getName())
                 .setConfig(TopicSettings.checked(image, wanted))
                 .setReplicas(wanted.getReplicas())
-                .setExpectedVersion(topic.getVersion());
+                .setExpectedVersion(topic.getVersion())
+                .setRecordsClaims(image.supports(FeatureLevel.THIRD));
         if (request.hasEntry()) {
             update.setEntry(request.getEntry());
         }

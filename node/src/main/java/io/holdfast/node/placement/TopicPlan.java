@@ -83,7 +83,7 @@ public final class TopicPlan {
         if (image.supports(FeatureLevel.SECOND)) {
             command.setLeaderEpoch((int) Math.min(image.events().lastDeletionOf(name), Integer.MAX_VALUE));
         }
-        return command;
+        return command.setRecordsClaims(image.supports(FeatureLevel.THIRD));
     }
 
     /** @throws Refusal if the ranges do not cover every hash exactly once, with one range per partition */

@@ -1,5 +1,6 @@
 package io.holdfast.node.pubsub;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.Headers;
 import io.holdfast.subject.Subject;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ final class FollowedHome implements Follower.ResponseSource {
     private final PartitionEnds ends;
     private final Supplier<CompletableFuture<Void>> refresh;
     private final Responses responses;
+    private final HomeOrder order;
+    private final Executor inOrder;
     private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>();
     private TopicRow topic;
 
@@ -42,7 +46,9 @@ final class FollowedHome implements Follower.ResponseSource {
             Map<Integer, Long> next,
             Subscriptions.Shared shared,
             Supplier<CompletableFuture<Void>> refresh,
-            Responses responses) {
+            Responses responses,
+            HomeOrder order,
+            Executor inOrder) {
         this.topic = topic;
         this.subjects = subjects;
         this.next = next;
@@ -51,6 +57,8 @@ final class FollowedHome implements Follower.ResponseSource {
         this.ends = shared.ends();
         this.refresh = refresh;
         this.responses = responses;
+        this.order = order;
+        this.inOrder = inOrder;
     }
 
     TopicRow topic() {
@@ -97,7 +105,30 @@ final class FollowedHome implements Follower.ResponseSource {
                 // A record can be here before the claim that let it in.
                 .thenCompose(response -> response.getRecordsList().stream().allMatch(record -> isWanted(record, name))
                         ? CompletableFuture.completedFuture(response)
-                        : refresh.get().thenApply(ok -> response));
+                        : refresh.get().thenApply(ok -> response))
+                .thenComposeAsync(response -> sendable(partition, response), inOrder);
+    }
+
+    /** Ends a response before the first record that must wait for another log. */
+    private CompletableFuture<ReadResponse> sendable(int partition, ReadResponse response) {
+        List<HomeOrder.Unsent> records = response.getRecordsList().stream()
+                .map(record -> new HomeOrder.Unsent(
+                        record.getOffset(),
+                        Subject.parse(subject(record, topic.getName())),
+                        Headers.millis(record.getAppendTime())))
+                .toList();
+        return order.sendable(GroupId.ofPartition(topic.getTopicId(), partition), records, response.getHighWatermark())
+                .thenApply(count -> {
+                    if (count == records.size()) {
+                        return response;
+                    }
+                    long held = records.get(count).offset();
+                    return ReadResponse.newBuilder()
+                            .addAllRecords(response.getRecordsList().subList(0, count))
+                            .setNextOffset(held)
+                            .setHighWatermark(held)
+                            .build();
+                });
     }
 
     private boolean isWanted(StoredRecord record, String topicName) {
@@ -111,6 +142,10 @@ final class FollowedHome implements Follower.ResponseSource {
 
     @Override
     public CompletableFuture<Void> readable(int partition, long offset) {
+        CompletableFuture<Void> released = order.released(GroupId.ofPartition(topic.getTopicId(), partition), offset);
+        if (released != null) {
+            return released;
+        }
         CompletableFuture<Void> readable = ends.readable(partition(partition), offset);
         waits.put(partition, readable);
         return readable;

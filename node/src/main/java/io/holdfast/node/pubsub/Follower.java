@@ -167,13 +167,19 @@ public final class Follower {
 
     /** A partition that has taken keys from another one waits for the older records of these keys, in all its ancestors. */
     private static boolean mayRead(Source source, int partition) {
+        return firstToRead(source, partition) == partition;
+    }
+
+    /** The oldest ancestor that a partition waits for, or else the partition itself. */
+    static int firstToRead(Source source, int partition) {
+        int first = partition;
         for (Parent parent = source.parent(partition); parent != null; parent = source.parent(parent.partition)) {
             Long reached = source.next().get(parent.partition);
             if (reached != null && (parent.endOffset.isEmpty() || reached < parent.endOffset.getAsLong())) {
-                return false;
+                first = parent.partition;
             }
         }
-        return true;
+        return first;
     }
 
     private void read(Partition partition) {

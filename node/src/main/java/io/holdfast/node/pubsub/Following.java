@@ -21,12 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored messages of one subscription. It finds the homes of the filters as they come and go, looks up where each partition begins,
  * sends the last values, and then lets a {@link Follower} read the partitions. All methods run in {@code inOrder}.
  */
-final class Following {
+final class Following implements HomeOrder.Subscriber {
     private static final int READS_MAX = 4;
     private static final int PARTITIONS_OF_LOOKUP = 32;
 
@@ -39,6 +40,7 @@ final class Following {
     private final SortedMap<Long, FollowedHome> homes = new TreeMap<>();
     private final LastValues lastValues;
     private final Follower follower;
+    private final HomeOrder order;
 
     private MetadataImage known = MetadataImage.EMPTY;
     private int lookups;
@@ -65,6 +67,7 @@ final class Following {
         this.inOrder = inOrder;
         this.onFailure = onFailure;
         this.lastValues = new LastValues(position, homes, responses, inOrder, this::resume, onFailure);
+        this.order = new HomeOrder(this, inOrder, Timer.of(shared.node().timer()));
         this.follower = new Follower(
                 READS_MAX,
                 responses::isReady,
@@ -98,15 +101,15 @@ final class Following {
                 all.remove();
             }
         }
-        Map<Long, HomeAccess.Claims> claimed = access.claims(image, position::has);
+        Map<Long, HomeAccess.Claims> claimed =
+                access.claims(image, position::has, position.sinceMs() + HomeSubjects.CLOCK_MARGIN_MS);
         claimed.forEach((id, claims) -> homes.computeIfAbsent(id, unknown -> newHome(claims.topic())));
         long nowMs = System.currentTimeMillis();
         homes.forEach((id, home) -> {
             TopicRow topic = image.topic(id);
-            HomeAccess.Claims claims = claimed.get(id);
             if (topic != null) {
                 position.offsets(id, topic.getAssignmentsCount());
-                home.subjects().claim(claims == null ? List.of() : claims.filters(), nowMs);
+                home.subjects().update(claimed.get(id), nowMs);
                 home.update(topic);
             }
         });
@@ -121,7 +124,30 @@ final class Following {
                 position.offsets(topic.getTopicId(), topic.getAssignmentsCount()),
                 shared,
                 this::refresh,
-                responses);
+                responses,
+                order,
+                inOrder);
+    }
+
+    @Override
+    public MetadataImage image() {
+        return known;
+    }
+
+    @Override
+    public long sinceMs() {
+        return position.sinceMs();
+    }
+
+    @Override
+    public Follower.@Nullable Source source(long topicId) {
+        return isStopped ? null : homes.get(topicId);
+    }
+
+    @Override
+    public CompletableFuture<List<Long>> ends(long topicId) {
+        return shared.reads()
+                .offsets(topicId, Start.newBuilder().setLatest(true).build());
     }
 
     /** Any thread. */

@@ -1,6 +1,7 @@
 package io.holdfast.node.pubsub;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FormerHomes.FormerHome;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
@@ -13,9 +14,11 @@ import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Action;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -35,8 +38,11 @@ public final class HomeAccess {
     private final boolean isNew;
     private boolean isFirst = true;
 
-    /** @param filters the subjects of which the topic is the home, for this subscriber */
-    public record Claims(TopicRow topic, List<SubjectFilter> filters) {}
+    /**
+     * @param filters the subjects of which the topic is the home, for this subscriber
+     * @param endedMs until when it was the home of others
+     */
+    public record Claims(TopicRow topic, List<SubjectFilter> filters, Map<SubjectFilter, Long> endedMs) {}
 
     /** @param isNew false if the subscriber continues after a position */
     public HomeAccess(NodeContext node, RequestContext context, Collection<SubjectFilter> filters, boolean isNew) {
@@ -51,12 +57,13 @@ public final class HomeAccess {
     }
 
     /**
-     * The homes to follow, by the id of their topic. One thread at a time.
+     * The homes and former homes to follow, by the id of their topic. One thread at a time.
      *
      * @param hasPosition whether the subscriber continues in the topic with this id
+     * @param sinceMs without a position, a claim that has ended before this time does not count
      * @throws Refusal if a permission is missing
      */
-    public Map<Long, Claims> claims(MetadataImage image, LongPredicate hasPosition) {
+    public Map<Long, Claims> claims(MetadataImage image, LongPredicate hasPosition, long sinceMs) {
         for (long id : followedByName) {
             TopicRow topic = image.topic(id);
             if (topic != null) {
@@ -76,15 +83,36 @@ public final class HomeAccess {
                             .add(filter);
                 }
             }
+            for (FormerHome former : formerHomes(image.homes(), filter)) {
+                if (former.endedMs() > sinceMs || hasPosition.test(former.topicId())) {
+                    claimed.computeIfAbsent(former.topicId(), id -> listed(Objects.requireNonNull(image.topic(id))))
+                            .endedMs
+                            .merge(former.filter(), former.endedMs(), Math::max);
+                }
+            }
         }
         isFirst = false;
         return claimed;
     }
 
+    /** A topic also stops being a home when another one lists its name. */
+    private List<FormerHome> formerHomes(SubjectHomes homes, SubjectFilter filter) {
+        List<FormerHome> former = new ArrayList<>(homes.former().overlapping(filter));
+        Home named = filter.isExact() ? homes.byName(filter.toString()) : null;
+        if (named != null) {
+            Home home = homes.overlapping(filter).get(0);
+            if (!home.isByName() && node.access().may(context.principal(), consuming(filter.toString()))) {
+                former.add(new FormerHome(
+                        named.topic().getTopicId(), filter, home.topic().getClaimedMs()));
+            }
+        }
+        return former;
+    }
+
     private static Claims listed(TopicRow topic) {
         List<SubjectFilter> listed = new ArrayList<>();
         topic.getConfig().getSubjectsList().forEach(filter -> listed.add(SubjectFilter.parse(filter)));
-        return new Claims(topic, listed);
+        return new Claims(topic, listed, new HashMap<>());
     }
 
     private boolean mayFollowByName(TopicRow topic, LongPredicate hasPosition) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +96,28 @@ public final class HomeReads {
                 throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: no leader answers");
             }
             return found.get(0).getOffset();
+        });
+    }
+
+    /** By partition. None if the topic was deleted. Fails with UNAVAILABLE if a leader does not answer. */
+    public CompletableFuture<List<Long>> offsets(long topicId, Start at) {
+        TopicRow topic = node.state().image().topic(topicId);
+        if (topic == null) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        List<TopicPartition> partitions = IntStream.range(0, topic.getAssignmentsCount())
+                .mapToObj(partition -> partition(topic, partition))
+                .toList();
+        return lookup(partitions, at, all -> true).handle((found, failure) -> {
+            if (failure == null && found.size() == partitions.size()) {
+                return found.stream().map(PartitionOffset::getOffset).toList();
+            }
+            if (node.state().image().topic(topicId) == null) {
+                return List.of();
+            }
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: a partition of topic '" + topic.getName() + "' does not answer");
         });
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.subject.SubjectFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The subjects that a subscriber gets from one topic: those that it has asked for, and whose home the topic is. A topic can hold others,
@@ -23,13 +24,16 @@ public final class HomeSubjects {
         this.filters = filters;
     }
 
-    /** @param claims all that the topic has now, and that the subscriber may read */
-    public void claim(List<SubjectFilter> claims, long nowMs) {
+    /** @param claims null if the topic has none that the subscriber may read */
+    public void update(HomeAccess.@Nullable Claims claims, long nowMs) {
         Map<SubjectFilter, Long> next = new HashMap<>(claimedUntilMs);
         next.replaceAll((claim, untilMs) -> Math.min(untilMs, nowMs + CLOCK_MARGIN_MS));
-        for (SubjectFilter claim : claims) {
-            if (filters.stream().anyMatch(claim::overlaps)) {
-                next.put(claim, Long.MAX_VALUE);
+        if (claims != null) {
+            claims.endedMs().forEach((claim, endedMs) -> next.merge(claim, endedMs + CLOCK_MARGIN_MS, Math::max));
+            for (SubjectFilter claim : claims.filters()) {
+                if (filters.stream().anyMatch(claim::overlaps)) {
+                    next.put(claim, Long.MAX_VALUE);
+                }
             }
         }
         claimedUntilMs = next;

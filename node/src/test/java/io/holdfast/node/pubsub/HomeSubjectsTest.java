@@ -2,16 +2,20 @@ package io.holdfast.node.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.subject.Subject;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class HomeSubjectsTest {
     private final HomeSubjects subjects = new HomeSubjects(SubjectNames.filters(List.of("*.eu")));
 
     private void claim(long nowMs, String... claims) {
-        subjects.claim(SubjectNames.filters(List.of(claims)), nowMs);
+        subjects.update(
+                new HomeAccess.Claims(TopicRow.getDefaultInstance(), SubjectNames.filters(List.of(claims)), Map.of()),
+                nowMs);
     }
 
     private boolean has(String subject, long appendMs) {

@@ -1,6 +1,7 @@
 package io.holdfast.node.session.delivery;
 
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.pubsub.HomeAccess;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The topics from which some filters get messages: their homes, and the fallback topic. One thread at a time updates; any thread asks. */
+/** The topics from which some filters get messages: their homes, former homes, and the fallback topic. One thread at a time updates; any thread asks. */
 final class FollowedTopics {
     /** The caller matches its own filters. */
     private static final List<SubjectFilter> EVERYTHING = List.of(SubjectFilter.parse(">"));
@@ -52,10 +53,16 @@ final class FollowedTopics {
 
     /** The owner has added this filter to the collection. */
     void added(SubjectFilter filter) {
-        hasNewHomes |= searched != null
-                && searched.homes().overlapping(filter).stream()
-                        .anyMatch(home -> home.isByName()
-                                || !claimed.containsKey(home.topic().getTopicId()));
+        hasNewHomes |= searched != null && !isCovered(filter, searched.homes());
+    }
+
+    /** Whether the last search has found all claims that concern the filter. */
+    private boolean isCovered(SubjectFilter filter, SubjectHomes homes) {
+        return homes.byName(filter.toString()) == null
+                && homes.overlapping(filter).stream()
+                        .allMatch(home -> claimed.containsKey(home.topic().getTopicId()))
+                && homes.former().overlapping(filter).stream()
+                        .allMatch(former -> claimed.containsKey(former.topicId()));
     }
 
     /** The owner has removed a filter from the collection. A later update drops the homes that no other filter has. */
@@ -82,8 +89,7 @@ final class FollowedTopics {
         Map<Long, TopicRow> topics = new TreeMap<>();
         long nowMs = System.currentTimeMillis();
         subjects.forEach((id, ofTopic) -> {
-            HomeAccess.Claims claims = claimed.get(id);
-            ofTopic.claim(claims == null ? List.of() : claims.filters(), nowMs);
+            ofTopic.update(claimed.get(id), nowMs);
             topics.put(id, Objects.requireNonNull(image.topic(id)));
         });
         TopicRow fallback = FallbackTopic.of(image);
@@ -97,10 +103,10 @@ final class FollowedTopics {
         if (removals > 0 && searched != null) {
             // By the earlier metadata, so that a home whose claim has just ended stays.
             access = new HomeAccess(node, context, filters, false);
-            Set<Long> kept = access.claims(searched, id -> false).keySet();
+            Set<Long> kept = access.claims(searched, id -> false, 0).keySet();
             subjects.keySet().removeIf(id -> claimed.containsKey(id) && !kept.contains(id));
         }
-        claimed = access.claims(image, id -> false);
+        claimed = access.claims(image, id -> false, 0);
         hasNewHomes = false;
         removals = 0;
     }

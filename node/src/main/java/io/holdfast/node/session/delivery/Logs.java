@@ -15,11 +15,9 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StoredRecord;
-import io.holdfast.v1.TopicPartition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** How the sessions of a node read topics. Callers have checked the permissions. Any thread. */
 final class Logs {
@@ -68,16 +65,16 @@ final class Logs {
     }
 
     /** By partition, an offset after all records that were acknowledged before the call. None if the topic was deleted. */
-    CompletableFuture<List<Long>> ends(TopicRow topic) {
+    CompletableFuture<List<Long>> ends(long topicId) {
         return endLookups
-                .computeIfAbsent(topic.getTopicId(), id -> new SharedCall<>(() -> offsets(id, LATEST)))
+                .computeIfAbsent(topicId, id -> new SharedCall<>(() -> reads.offsets(id, LATEST)))
                 .ask();
     }
 
     /** By the id of the topic. */
     CompletableFuture<Map<Long, List<Long>>> ends(Collection<TopicRow> topics) {
         return GrpcFutures.all(topics.stream()
-                        .map(topic -> ends(topic).thenApply(ends -> Map.entry(topic.getTopicId(), ends)))
+                        .map(topic -> ends(topic.getTopicId()).thenApply(ends -> Map.entry(topic.getTopicId(), ends)))
                         .toList())
                 .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
     }
@@ -87,28 +84,6 @@ final class Logs {
         return Start.newBuilder()
                 .setTime(Headers.timestamp(timeMs - HomeSubjects.CLOCK_MARGIN_MS))
                 .build();
-    }
-
-    /** By partition. None if the topic was deleted. Fails with UNAVAILABLE if a leader does not answer. */
-    CompletableFuture<List<Long>> offsets(long topicId, Start at) {
-        TopicRow topic = state.image().topic(topicId);
-        if (topic == null) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        List<TopicPartition> partitions = IntStream.range(0, topic.getAssignmentsCount())
-                .mapToObj(partition -> HomeReads.partition(topic, partition))
-                .toList();
-        return reads.lookup(partitions, at, all -> true).handle((found, failure) -> {
-            if (failure == null && found.size() == partitions.size()) {
-                return found.stream().map(PartitionOffset::getOffset).toList();
-            }
-            if (state.image().topic(topicId) == null) {
-                return List.of();
-            }
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "try again in a moment: a partition of topic '" + topic.getName() + "' does not answer");
-        });
     }
 
     /** Empty if the log no longer has the record. */

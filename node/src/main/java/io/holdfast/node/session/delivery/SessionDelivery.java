@@ -187,7 +187,13 @@ public final class SessionDelivery {
                 client.context(),
                 options.filters(),
                 options.filters().get(0).isExact());
-        return resources.currentMetadata().thenCompose(ok -> {
+        // Other protocols store messages for sessions only if the fallback topic exists.
+        // A shared subscription also needs a group there from its beginning, which later members can see.
+        CompletableFuture<?> prepared = resources.currentMetadata();
+        if (options.qos() != Qos.AT_MOST_ONCE) {
+            prepared = prepared.thenCompose(ok -> resources.fallback().ensure());
+        }
+        return prepared.thenCompose(ok -> {
             Collection<TopicRow> touched = topics.update(resources.image()).values();
             if (touched.stream().mapToInt(TopicRow::getAssignmentsCount).sum() > PARTITIONS_MAX) {
                 throw Refusal.of(
@@ -295,12 +301,7 @@ public final class SessionDelivery {
         if (!subscribed.isShared()) {
             return DONE;
         }
-        // With a group in that topic, the subscription has one from its beginning, which later members can see.
-        CompletableFuture<?> hasTopic = subscribed.options.qos() == Qos.AT_MOST_ONCE
-                ? DONE
-                : resources.fallback().ensure();
-        return hasTopic.thenComposeAsync(
-                        ok -> allOf(subscribed.members.stream().map(ShareMember::join)), client.thread())
+        return DONE.thenComposeAsync(ok -> allOf(subscribed.members.stream().map(ShareMember::join)), client.thread())
                 .whenCompleteAsync(
                         (ok, failure) -> {
                             if (failure != null && subscribed.isActive) {

@@ -3,9 +3,13 @@ package io.holdfast.node.session.delivery;
 import com.google.common.collect.Maps;
 import com.google.common.collect.TreeMultiset;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.pubsub.Follower;
+import io.holdfast.node.pubsub.HomeOrder;
+import io.holdfast.node.pubsub.HomeSubjects;
 import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,10 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that one session gets from logs, in the order of each partition. It reads the next ones when the last ones are taken. Only on
+ * The messages that one session gets from logs, in the order of each partition and of each subject. It reads the next ones when the last ones are taken. Only on
  * the thread of the session, except {@link #follows}.
  */
-final class SessionLog implements TopicCursor.Pages {
+final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     private static final int READS_MAX = 4;
 
     private final Resources resources;
@@ -30,6 +34,7 @@ final class SessionLog implements TopicCursor.Pages {
     private final TailReaders.Reader reader = new TailReaders.Reader();
     private final Follower follower;
     private final ReadAhead readAhead;
+    private final HomeOrder order;
 
     /** By the id of the topic. */
     private final Map<Long, TopicCursor> cursors = new TreeMap<>();
@@ -49,6 +54,12 @@ final class SessionLog implements TopicCursor.Pages {
     /** When each subscription was made. */
     private final TreeMultiset<Long> subscribedMs = TreeMultiset.create();
 
+    /** As of the last update. */
+    private SubjectHomes homes;
+
+    /** When it last began to refresh the metadata, with success. */
+    private long refreshedMs = System.currentTimeMillis();
+
     private long sinceMs;
 
     /** Topics with this id or a higher one are younger than all subscriptions. */
@@ -63,6 +74,8 @@ final class SessionLog implements TopicCursor.Pages {
         this.client = client;
         this.hasMessages = hasMessages;
         readAhead = new ReadAhead(resources.readAheadBytes());
+        homes = resources.image().homes();
+        order = new HomeOrder(this, client.thread(), resources.logs().timer());
         follower = new Follower(
                 READS_MAX,
                 () -> isWanted,
@@ -127,6 +140,7 @@ final class SessionLog implements TopicCursor.Pages {
         if (isStopped) {
             return;
         }
+        homes = resources.image().homes();
         Map<Long, TopicRow> now;
         try {
             now = followed == null ? Map.of() : followed.update(resources.image());
@@ -181,6 +195,7 @@ final class SessionLog implements TopicCursor.Pages {
                 lookups++;
                 resources
                         .logs()
+                        .reads()
                         .offsets(id, Logs.since(sinceMs))
                         .whenCompleteAsync(
                                 (offsets, failure) -> {
@@ -218,21 +233,60 @@ final class SessionLog implements TopicCursor.Pages {
         return readAhead.limit();
     }
 
-    /** A record can be here before the claim that let it in. */
+    @Override
+    public HomeOrder order() {
+        return order;
+    }
+
+    @Override
+    public MetadataImage image() {
+        return resources.image();
+    }
+
+    @Override
+    public long sinceMs() {
+        return sinceMs - HomeSubjects.CLOCK_MARGIN_MS;
+    }
+
+    @Override
+    public Follower.@Nullable Source source(long topicId) {
+        TopicCursor cursor = isStopped ? null : cursors.get(topicId);
+        if (cursor != null) {
+            cursor.catchUp();
+        }
+        return cursor;
+    }
+
+    @Override
+    public CompletableFuture<List<Long>> ends(long topicId) {
+        return resources.logs().ends(topicId);
+    }
+
+    /** A record can be here before the claim that let it in, or before the end of a claim. */
     @Override
     public CompletableFuture<List<LoggedMessage>> permitted(List<LoggedMessage> messages) {
-        if (messages.stream().allMatch(this::isPermitted)) {
+        if (messages.stream().allMatch(message -> isPermitted(message) && !mayHaveMoved(message))) {
             return CompletableFuture.completedFuture(messages);
         }
+        long nowMs = System.currentTimeMillis();
         return resources
                 .refresh()
                 .refreshed()
                 .thenApplyAsync(
                         ok -> {
+                            refreshedMs = nowMs;
                             update();
                             return messages.stream().filter(this::isPermitted).toList();
                         },
                         client.thread());
+    }
+
+    /** Whether a new record is in another log than the metadata say. */
+    private boolean mayHaveMoved(LoggedMessage message) {
+        SubjectHomes.Home home = homes.of(message.message().subject());
+        return home != null
+                && home.topic().getTopicId() != message.topicId()
+                && message.appendMs() > refreshedMs - HomeSubjects.CLOCK_MARGIN_MS;
     }
 
     private boolean isPermitted(LoggedMessage message) {

@@ -1,7 +1,9 @@
 package io.holdfast.node.session.delivery;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.pubsub.Follower;
+import io.holdfast.node.pubsub.HomeOrder;
 import io.holdfast.node.pubsub.HomeReads;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ReadRequest;
@@ -44,6 +46,8 @@ final class TopicCursor implements Follower.Source {
 
         /** Completes with the messages that the session may get. */
         CompletableFuture<List<LoggedMessage>> permitted(List<LoggedMessage> messages);
+
+        HomeOrder order();
 
         void take(List<LoggedMessage> messages);
 
@@ -105,15 +109,33 @@ final class TopicCursor implements Follower.Source {
         next.put(partition, from);
         return read(partition, from)
                 .thenCompose(page -> pages.permitted(page.messages())
-                        .thenApply(messages -> new Follower.Page(
-                                page.nextOffset(),
-                                page.endOffset(),
-                                messages.isEmpty()
-                                        ? null
-                                        : () -> {
-                                            next.put(partition, page.nextOffset());
-                                            pages.take(messages);
-                                        })));
+                        .thenCompose(messages ->
+                                inOrder(partition, new LogPage(messages, page.nextOffset(), page.endOffset()))))
+                .thenApply(page -> new Follower.Page(
+                        page.nextOffset(),
+                        page.endOffset(),
+                        page.messages().isEmpty()
+                                ? null
+                                : () -> {
+                                    next.put(partition, page.nextOffset());
+                                    pages.take(page.messages());
+                                }));
+    }
+
+    /** Ends a page before the first message that must wait for another log. */
+    private CompletableFuture<LogPage> inOrder(int partition, LogPage page) {
+        List<HomeOrder.Unsent> records = page.messages().stream()
+                .map(one -> new HomeOrder.Unsent(one.offset(), one.message().subject(), one.appendMs()))
+                .toList();
+        return pages.order()
+                .sendable(GroupId.ofPartition(topic.getTopicId(), partition), records, page.endOffset())
+                .thenApply(count -> {
+                    if (count == records.size()) {
+                        return page;
+                    }
+                    long held = records.get(count).offset();
+                    return new LogPage(page.messages().subList(0, count), held, held);
+                });
     }
 
     /** Completes on the thread of the session. */
@@ -161,6 +183,11 @@ final class TopicCursor implements Follower.Source {
 
     @Override
     public CompletableFuture<Void> readable(int partition, long offset) {
+        CompletableFuture<Void> released =
+                pages.order().released(GroupId.ofPartition(topic.getTopicId(), partition), offset);
+        if (released != null) {
+            return released;
+        }
         PartitionTail ofPartition = tail.partition(partition);
         CompletableFuture<Long> sleep = ofPartition == null ? null : ofPartition.sleep(reader, offset);
         if (sleep != null) {

@@ -69,7 +69,7 @@ final class TopicTail implements Follower.Source {
 
     private void lookUp() {
         isLookingUp = true;
-        logs.ends(topic)
+        logs.ends(topic.getTopicId())
                 .whenCompleteAsync(
                         (ends, failure) -> {
                             isLookingUp = false;
