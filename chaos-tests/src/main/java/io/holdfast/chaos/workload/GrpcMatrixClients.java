@@ -23,7 +23,6 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
-import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.MessageResult;
 import io.holdfast.v1.Outcome;
@@ -78,14 +77,13 @@ final class GrpcMatrixClients {
         });
     }
 
+    /** Pub/Sub cannot set a subject. Its records have the topic's name as theirs, which the filters of all consumers match. */
     void publishByPubSub(int node, Traffic traffic) throws Exception {
         traffic.sendWith((subject, value) -> PublisherGrpc.newBlockingStub(nodes.to(node))
                 .withDeadlineAfter(TIMEOUT)
                 .publish(PublishRequest.newBuilder()
                         .setTopic(TOPICS + topicOf(subject))
-                        .addMessages(PubsubMessage.newBuilder()
-                                .putAttributes(HeaderNames.SUBJECT, subject)
-                                .setData(ByteString.copyFromUtf8(value)))
+                        .addMessages(PubsubMessage.newBuilder().setData(ByteString.copyFromUtf8(value)))
                         .build()));
     }
 

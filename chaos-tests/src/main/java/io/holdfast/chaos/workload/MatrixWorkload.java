@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * Each protocol that acknowledges publishes, and each kind of durable consumer receives. For {@code MatrixChecker}. The cluster must not be
  * secured.
  *
- * <p>A subject is {@code TOPIC.KIND.NUMBER}, and its first two tokens are its prefix. The topic lists only the kind {@code home}. The
- * subjects of the second topic have no lasting consumer, which would hide that a node misses their first binding or session.
+ * <p>A subject is {@code TOPIC.KIND.NUMBER}, and its first two tokens are its prefix. The topic lists its name and the kind {@code home}.
+ * The subjects of the second topic have no lasting consumer, which would hide that a node misses their first binding or session.
  */
 public final class MatrixWorkload extends Workload {
     static final String TOPIC = "matrix";
@@ -139,7 +139,8 @@ public final class MatrixWorkload extends Workload {
     public void prepare() {
         for (String topic : BOTH_TOPICS) {
             createTopic(
-                    topic, TopicConfig.builder().partitions(PARTITIONS).subjects(List.of(topic + "." + HOME + ".>")));
+                    topic,
+                    TopicConfig.builder().partitions(PARTITIONS).subjects(List.of(topic, topic + "." + HOME + ".>")));
         }
         consumeUntil(MatrixConsumer::isCreated);
     }
