@@ -136,7 +136,8 @@ storage:
 limits:
   # Size of the largest record (key, value and headers) and of the largest batch, as it is sent. Holdfast's clients get
   # both limits from the node, and refuse larger records themselves. Each active partition has a buffer of batch-size on
-  # each of its nodes.
+  # each of its nodes. While record-size is 1MiB, a message of AMQP or STOMP can have a body of 16 MiB. Any other value
+  # holds for those messages too.
   record-size: 1MiB
   batch-size: 2MiB
   # Size of the largest response to a read. A single larger record is still returned. gRPC clients accept 4 MiB by default.

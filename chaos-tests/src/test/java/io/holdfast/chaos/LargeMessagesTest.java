@@ -63,9 +63,7 @@ class LargeMessagesTest {
         try (Producer producer = NODE.client().newProducer()) {
             ProducerRecord record = ProducerRecord.of("limited", null, DATA.toByteArray());
             assertThat(producer.send(record.withDeliverAt(Instant.now().plusSeconds(600))))
-                    .failsWithin(PATIENCE)
-                    .withThrowableThat()
-                    .withMessageContaining("remove its due time");
+                    .succeedsWithin(PATIENCE);
             assertThat(producer.send(record)).succeedsWithin(PATIENCE);
         }
         assertThat(topic.pullsData()).isTrue();

@@ -143,9 +143,9 @@ class PublishingIT {
         assertThat(isRouted).isTrue();
         assertThat(drain(owner, first)).containsExactly("a", "b");
         assertThat(owner.basicGet(second, true).getProps().getHeaders()).containsOnlyKeys("CC");
-        assertThat(errorOf(() -> confirmed(publisher, "", first, null, "x".repeat(1 << 20))))
+        assertThat(errorOf(() -> confirmed(publisher, "", first, null, "x".repeat(17 << 20))))
                 .startsWith("406")
-                .contains("limits.record-size");
+                .contains("larger than configured max size");
     }
 
     @Test

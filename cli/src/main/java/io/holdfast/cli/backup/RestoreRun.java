@@ -15,6 +15,7 @@ import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.record.DeadLetterTopics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -171,10 +173,11 @@ final class RestoreRun {
         try {
             waiting.restore(ends);
         } catch (HoldfastException e) {
-            Integer bytes = config(topic).maxMessageBytes();
-            if (e.reason() != ErrorReason.RECORD_TOO_LARGE || bytes == null) {
+            if (e.reason() != ErrorReason.RECORD_TOO_LARGE) {
                 throw e;
             }
+            // The topic of a declared queue has large records without a setting for them.
+            int bytes = Objects.requireNonNullElse(config(topic).maxMessageBytes(), Limits.LARGE_BATCH_BYTES);
             client.topics().update(name, config -> config.maxMessageBytes(bytes));
             waiting.restore(ends);
         }

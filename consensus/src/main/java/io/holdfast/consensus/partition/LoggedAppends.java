@@ -31,7 +31,7 @@ final class LoggedAppends {
         forEach((id, append) -> {
             if (!append.getPayload().isEmpty()) {
                 kept.add(id);
-            } else if (append.getBatchesList().stream().anyMatch(batch -> !batch.hasScheduled())) {
+            } else if (append.getBatchesList().stream().anyMatch(PartitionState::isInPayload)) {
                 required.add(id);
             }
         });

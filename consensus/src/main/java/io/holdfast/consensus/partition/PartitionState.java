@@ -29,6 +29,7 @@ import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.log.PartitionLog;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -208,7 +209,10 @@ final class PartitionState {
         long offset = log.nextOffset();
         int position = 0;
         for (BatchHeader batch : append.getBatchesList()) {
-            BatchReply result = admission.admit(batch, offset, nowMs);
+            BatchHeader whole = batch.getScheduled().getInPayload()
+                    ? withScheduledBytes(batch, payload(id, append, log), position)
+                    : batch;
+            BatchReply result = admission.admit(whole, offset, nowMs);
             if (result.getResult() == BatchResult.BATCH_RESULT_APPENDED) {
                 int skip = result.getAlreadyStored();
                 int count = batch.getRecordCount() - skip;
@@ -218,13 +222,30 @@ final class PartitionState {
                 }
                 offset += count;
             }
-            position += batch.hasScheduled() ? 0 : batch.getSize();
+            position += isInPayload(batch) ? batch.getSize() : 0;
             reply.addBatches(result);
         }
         admission.flush(nowMs);
         if (position > 0) {
             log.apply(id, nowMs, accepted);
         }
+    }
+
+    static boolean isInPayload(BatchHeader batch) {
+        return !batch.hasScheduled() || batch.getScheduled().getInPayload();
+    }
+
+    private static ByteBuffer payload(FrameId id, AppendCommand append, PartitionLog log) throws IOException {
+        return append.getPayload().isEmpty()
+                ? log.readPayload(id)
+                : append.getPayload().asReadOnlyByteBuffer();
+    }
+
+    private static BatchHeader withScheduledBytes(BatchHeader batch, ByteBuffer payload, int position) {
+        ByteString bytes = ByteString.copyFrom(payload.slice(payload.position() + position, batch.getSize()));
+        return batch.toBuilder()
+                .setScheduled(batch.getScheduled().toBuilder().setBatch(bytes))
+                .build();
     }
 
     /** The end of a transaction concerns the log and all tables. */

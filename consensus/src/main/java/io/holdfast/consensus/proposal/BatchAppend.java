@@ -55,6 +55,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private boolean isPaid;
         private boolean skipsLive;
         private @Nullable Long indexedMs;
+        private boolean isScheduledInPayload;
         private boolean isRelayed;
 
         private Terms() {}
@@ -75,6 +76,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.isPaid = isPaid;
             copy.skipsLive = skipsLive;
             copy.indexedMs = indexedMs;
+            copy.isScheduledInPayload = isScheduledInPayload;
             copy.isRelayed = isRelayed;
             change.accept(copy);
             return copy;
@@ -101,6 +103,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         /** Puts the batch, which then has one record, into the schedule until this time; null to append it to the log. */
         public Terms withDueMs(@Nullable Long timeMs) {
             return with(copy -> copy.dueMs = timeMs);
+        }
+
+        /** Whether a batch with a due time travels in the payload, because it is too large for a command. Needs feature level 3. */
+        public Terms withScheduledInPayload(boolean isInPayload) {
+            return with(copy -> copy.isScheduledInPayload = isInPayload);
         }
 
         /** Message ids, one for each record; null to store duplicates. */
@@ -232,7 +239,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
 
     /** Bytes of the batch that are written to the segment. */
     int payloadBytes() {
-        return terms.dueMs == null ? bytes.remaining() : 0;
+        return terms.dueMs == null || terms.isScheduledInPayload ? bytes.remaining() : 0;
     }
 
     /** Approximate bytes that the batch needs in an entry in addition to its own. */
@@ -264,9 +271,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             header.setExpectedOffset(terms.expectedOffset);
         }
         if (terms.dueMs != null) {
-            header.setScheduled(ScheduledBatch.newBuilder()
-                    .setDueMs(terms.dueMs)
-                    .setBatch(UnsafeByteOperations.unsafeWrap(bytes.duplicate())));
+            ScheduledBatch.Builder scheduled = ScheduledBatch.newBuilder().setDueMs(terms.dueMs);
+            header.setScheduled(
+                    terms.isScheduledInPayload
+                            ? scheduled.setInPayload(true)
+                            : scheduled.setBatch(UnsafeByteOperations.unsafeWrap(bytes.duplicate())));
         }
         if (terms.from != null) {
             header.setDue(terms.from.toKey());

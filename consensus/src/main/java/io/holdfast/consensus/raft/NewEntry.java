@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
  *     if the command includes them, null if the entry has none
  */
 public record NewEntry(ByteBuffer command, @Nullable ByteBuffer payload) {
-    /** Holds 10 MiB of messages with their encoding. */
-    public static final int LARGE_BATCH_BYTES = 11 << 20;
+    /** Holds a body of 16 MiB with its headers. */
+    public static final int LARGE_BATCH_BYTES = 17 << 20;
 
-    /** Each engine takes a payload of this size, also if its entries are otherwise smaller. Nodes of feature level 1 do not. */
-    public static final int LARGE_PAYLOAD_BYTES = LARGE_BATCH_BYTES + (64 << 10);
+    /** Room for the headers that nodes add to a message, such as the history of a dead letter. */
+    public static final int GROWTH_BYTES_MAX = 64 << 10;
+
+    /** Each engine takes a payload of this size, also if its entries are otherwise smaller. Nodes below feature level 3 do not. */
+    public static final int LARGE_PAYLOAD_BYTES = LARGE_BATCH_BYTES + GROWTH_BYTES_MAX;
 
     /** Stands for a payload that is part of the command. Empty. */
     public static final ByteBuffer IN_COMMAND = ByteBuffer.allocate(0).asReadOnlyBuffer();

@@ -110,7 +110,7 @@ public final class TopicOperations {
                     .setEntry(ProjectEntries.checked(request.getName(), request.getEntry()))
                     .build();
         }
-        TopicSettings.checkMessageBytes(request.getConfig(), limits);
+        TopicSettings.checkMessageBytes(image, request.getConfig(), limits);
         List<String> subjects = request.getConfig().getSubjectsList();
         TopicSubjects.checkFilters(subjects, request.getDeadLetters());
         TopicSubjects.checkAccess(access, context, "CreateTopic", List.of(), subjects);

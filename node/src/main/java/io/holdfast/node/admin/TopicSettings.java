@@ -58,10 +58,13 @@ public final class TopicSettings {
     }
 
     /** Checks a new {@code max_message_bytes}. An earlier one may be above a limit that was lowered since. */
-    static void checkMessageBytes(TopicConfig config, Limits limits) {
+    static void checkMessageBytes(MetadataImage image, TopicConfig config, Limits limits) {
         if (config.getMaxMessageBytes() > limits.topicBatchBytesMax()) {
             throw Refusal.invalid("use a max_message_bytes (max.message.bytes) of at most "
                     + limits.topicBatchBytesMax() + ", or raise limits.batch-size of all nodes");
+        }
+        if (config.getMaxMessageBytes() > Math.max(limits.batchBytesMax(), Limits.SECOND_LEVEL_BATCH_BYTES)) {
+            FeatureLevel.require(image, FeatureLevel.THIRD, "a max_message_bytes of " + config.getMaxMessageBytes());
         }
     }
 

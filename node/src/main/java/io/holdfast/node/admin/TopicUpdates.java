@@ -95,7 +95,7 @@ final class TopicUpdates {
             ProjectEntries.checked(topic.getName(), request.getEntry());
         }
         if (wanted.getMaxMessageBytes() != topic.getConfig().getMaxMessageBytes()) {
-            TopicSettings.checkMessageBytes(wanted, limits);
+            TopicSettings.checkMessageBytes(image, wanted, limits);
         }
         if (wanted.getPartitioner() != topic.getConfig().getPartitioner()) {
             throw Refusal.invalid("create a new topic for another partitioner: the keys of '" + topic.getName()

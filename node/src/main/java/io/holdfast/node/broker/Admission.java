@@ -1,10 +1,12 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.exchange.route.RoutingKeys;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.request.ExchangeAccess;
@@ -15,6 +17,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Exchange;
+import io.holdfast.v1.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -119,9 +122,12 @@ final class Admission {
     /** Before any queue gets the message. */
     private void checkSize(LogRecord record, List<Copy> copies) {
         Limits limits = parts.node().config().limits();
+        MetadataImage image = parts.node().state().image();
+        int bytesMax = MessageLimits.ofQueued(image, TopicConfig.getDefaultInstance(), limits)
+                .recordBytes();
         long bytes = record.sizeInBytes();
         if (copies.isEmpty()) {
-            checkSize(bytes, limits.recordBytesMax(), null);
+            checkSize(bytes, bytesMax, null);
         }
         for (Copy copy : copies) {
             if (copy instanceof Copy.Logged logged) {
@@ -129,12 +135,12 @@ final class Admission {
                         logged.subject() == null
                                 ? logged.record().sizeInBytes()
                                 : bytes, // a queue may store hidden keys
-                        logged.bytesMax(limits),
+                        logged.bytesMax(image, limits),
                         logged.topic().getConfig().hasMaxMessageBytes()
                                 ? logged.topic().getName()
                                 : null);
             } else {
-                checkSize(bytes, limits.recordBytesMax(), null);
+                checkSize(bytes, bytesMax, null);
             }
         }
     }

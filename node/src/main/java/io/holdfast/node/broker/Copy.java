@@ -1,5 +1,6 @@
 package io.holdfast.node.broker;
 
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.live.LiveMessage;
@@ -38,8 +39,13 @@ sealed interface Copy {
         }
 
         /** The limit for a client's message. The leader allows a node more. */
-        int bytesMax(Limits limits) {
-            return MessageLimits.of(topic.getConfig(), limits).recordBytes();
+        int bytesMax(MetadataImage image, Limits limits) {
+            boolean isQueued = image.namespaces().isQueue(topic.getName())
+                    || topic.getName().equals(FallbackTopic.NAME);
+            return (isQueued
+                            ? MessageLimits.ofQueued(image, topic.getConfig(), limits)
+                            : MessageLimits.of(topic.getConfig(), limits))
+                    .recordBytes();
         }
     }
 

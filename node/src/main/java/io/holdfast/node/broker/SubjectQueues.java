@@ -59,8 +59,9 @@ final class SubjectQueues implements BoundQueues {
                 return CompletableFuture.failedFuture(invalid);
             }
             Limits limits = parts.node().config().limits();
-            boolean isTooLarge = copies.removeIf(copy ->
-                    copy instanceof Copy.Logged logged && message.record().sizeInBytes() > logged.bytesMax(limits));
+            boolean isTooLarge = copies.removeIf(copy -> copy instanceof Copy.Logged logged
+                    && message.record().sizeInBytes()
+                            > logged.bytesMax(parts.node().state().image(), limits));
             line.add(() -> courier.send(() -> CompletableFuture.completedFuture(copies), fate));
             return fate.thenAccept(known -> check(isTooLarge ? known.and(Fate.UNFIT) : known));
         }

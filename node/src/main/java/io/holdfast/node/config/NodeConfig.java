@@ -88,9 +88,14 @@ public record NodeConfig(
     /** Each page of a list of groups reads all of them. */
     private static final int GROUPS_PER_SHARD_MAX = 25_000;
 
-    /** Limits for client requests, in bytes unless stated otherwise. */
+    /**
+     * Limits for client requests, in bytes unless stated otherwise.
+     *
+     * @param queuedBytesMax replaces {@code recordBytesMax} for the messages of exchanges, from feature level 3 on
+     */
     public record Limits(
             int recordBytesMax,
+            int queuedBytesMax,
             int batchBytesMax,
             int readBytesMax,
             long partitionBytesInFlightMax,
@@ -100,12 +105,23 @@ public record NodeConfig(
             int connectionsMax,
             int subscriptionsMax,
             int partitionsPerTopicMax) {
-        /** Every node lets a topic accept batches of this size. */
+        /** From feature level 2 on, every node lets a topic accept batches of this size: 10 MiB of messages with their encoding. */
+        public static final int SECOND_LEVEL_BATCH_BYTES = 11 << 20;
+
+        /** From feature level 3 on, every node lets a topic accept batches of this size. */
         public static final int LARGE_BATCH_BYTES = NewEntry.LARGE_BATCH_BYTES;
+
+        /** The default of RabbitMQ 4. */
+        private static final int BODY_BYTES_MAX = 16 << 20;
 
         /** The highest {@code max_message_bytes} of a topic. */
         public int topicBatchBytesMax() {
             return Math.max(batchBytesMax, LARGE_BATCH_BYTES);
+        }
+
+        /** No queue takes a larger body from a client of AMQP or STOMP. */
+        public int bodyBytesMax() {
+            return Math.max(batchBytesMax, BODY_BYTES_MAX);
         }
     }
 
@@ -210,6 +226,9 @@ public record NodeConfig(
                 read.longSize(Setting.STORAGE_COMPACTION_RATE),
                 new Limits(
                         recordBytes,
+                        recordBytes == Units.bytes(Setting.LIMITS_RECORD_SIZE.defaultValue())
+                                ? Limits.LARGE_BATCH_BYTES
+                                : recordBytes,
                         batchBytes,
                         read.size(Setting.LIMITS_READ_SIZE, 64 << 10, 64 << 20),
                         read.longSize(Setting.LIMITS_PARTITION_IN_FLIGHT),

@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.LinkRequest;
 import io.holdfast.internal.v1.LinkResponse;
 import io.holdfast.internal.v1.LiveServiceGrpc;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
@@ -57,7 +58,8 @@ public final class LiveLinks implements AutoCloseable {
         this.node = node;
         this.state = node.state();
         this.channels = channels;
-        messageBytesMax = 2L * node.config().limits().batchBytesMax();
+        Limits limits = node.config().limits();
+        messageBytesMax = Math.max(2L * limits.batchBytesMax(), limits.queuedBytesMax());
         server.addOnEventLoops(new Service());
         state.watch(watcher);
         follow();

@@ -67,8 +67,11 @@ final class BatchCheck {
 
     private MessageLimits limitsOf(MetadataImage image, GroupId group, Principal sender) {
         TopicRow topic = image.topic(group.topicId());
-        return MessageLimits.of(topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig(), limits)
-                .forSender(sender, storedBytesMax(image));
+        TopicConfig config = topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig();
+        MessageLimits allowed = sender.isNode()
+                ? MessageLimits.ofQueued(image, config, limits).withGrowth()
+                : MessageLimits.of(config, limits);
+        return new MessageLimits(allowed.recordBytes(), Math.min(allowed.batchBytes(), storedBytesMax(image)));
     }
 
     private BatchSplit split(RecordBatch batch, int bytesMax) throws InvalidBatchException {
@@ -117,8 +120,9 @@ final class BatchCheck {
 
     /** The most bytes of batches that all nodes take in one Raft entry. */
     int storedBytesMax(MetadataImage image) {
+        int large = image.supports(FeatureLevel.THIRD) ? Limits.LARGE_BATCH_BYTES : Limits.SECOND_LEVEL_BATCH_BYTES;
         return image.supports(FeatureLevel.SECOND)
-                ? Math.max(limits.batchBytesMax(), NewEntry.LARGE_PAYLOAD_BYTES)
+                ? Math.max(limits.batchBytesMax(), large + NewEntry.GROWTH_BYTES_MAX)
                 : limits.batchBytesMax();
     }
 

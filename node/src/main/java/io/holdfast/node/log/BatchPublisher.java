@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.AppendLimits;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Ids;
@@ -170,9 +171,11 @@ final class BatchPublisher {
         return taken;
     }
 
-    /** A scheduled record is part of a Raft command, which no setting of a topic makes larger. Only a single record can exceed it. */
+    /** Below feature level 3, a scheduled record is always part of a Raft command. Only a single record can exceed the limit. */
     private void checkScheduled(List<LogRecord> records) {
-        int bytesMax = appends.limits().batchBytesMax();
+        int bytesMax = state.image().supports(FeatureLevel.THIRD)
+                ? appends.storedBytesMax()
+                : appends.limits().batchBytesMax();
         if (records.size() == 1 && RecordBatchBuilder.sizeInBytesMax(records.get(0)) > bytesMax) {
             throw BatchCheck.tooLarge(
                     "split the record, or remove its due time: a scheduled record may have " + bytesMax + " bytes");
@@ -234,11 +237,16 @@ final class BatchPublisher {
         List<CompletableFuture<AppendResult>> parts = new ArrayList<>();
         for (int i = 0; i < records.size(); i++) {
             Sequence place = plus(sequence, i);
-            Terms terms = ofRecord(i, place, common).withDueMs(dueMs.get(i));
+            RecordBatch single = batch(records.get(i), place);
+            Terms terms = ofRecord(i, place, common)
+                    .withDueMs(dueMs.get(i))
+                    .withScheduledInPayload(
+                            single.sizeInBytes() > appends.limits().batchBytesMax()
+                                    && state.image().supports(FeatureLevel.THIRD));
             if (ids != null) {
                 terms = terms.withIds(new Ids(ids.ids().subList(i, i + 1), ids.windowMs()));
             }
-            parts.add(appends.append(group, List.of(batch(records.get(i), place)), place, terms));
+            parts.add(appends.append(group, List.of(single), place, terms));
         }
         limits.giveBackIfRefused(batch.sizeInBytes(), parts);
         return together(group, parts);

@@ -1,7 +1,9 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.node.config.NodeConfig.Limits;
-import io.holdfast.node.request.Principal;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.TopicConfig;
 
@@ -12,7 +14,6 @@ import io.holdfast.v1.TopicConfig;
  * @param batchBytes as it is sent, with its header
  */
 public record MessageLimits(int recordBytes, int batchBytes) {
-    private static final int GROWTH_BYTES_MAX = 64 << 10;
 
     public static MessageLimits of(TopicConfig topic, Limits node) {
         if (!topic.hasMaxMessageBytes()) {
@@ -22,15 +23,16 @@ public record MessageLimits(int recordBytes, int batchBytes) {
         return new MessageLimits(bytes, bytes);
     }
 
-    /**
-     * The limits for what this sender publishes. A node passes on messages that were checked when they came, and that may have got more
-     * headers since, such as the history of a dead letter.
-     */
-    MessageLimits forSender(Principal sender, int storedBytesMax) {
-        return sender.isNode()
-                ? new MessageLimits(
-                        recordBytes + GROWTH_BYTES_MAX, Math.min(batchBytes + GROWTH_BYTES_MAX, storedBytesMax))
-                : this;
+    /** The limits for a message of an exchange, which can be larger than other records. */
+    public static MessageLimits ofQueued(MetadataImage image, TopicConfig topic, Limits node) {
+        return topic.hasMaxMessageBytes() || !image.supports(FeatureLevel.THIRD)
+                ? of(topic, node)
+                : new MessageLimits(node.queuedBytesMax(), Math.max(node.batchBytesMax(), node.queuedBytesMax()));
+    }
+
+    /** The limits for a node. It passes on messages that were checked when they came, and that may have got more headers since. */
+    MessageLimits withGrowth() {
+        return new MessageLimits(recordBytes + NewEntry.GROWTH_BYTES_MAX, batchBytes + NewEntry.GROWTH_BYTES_MAX);
     }
 
     /** A size up to which the topic accepts every batch, however many records it has. */

@@ -30,7 +30,7 @@ public final class AmqpGateway implements CommandGateway {
         this(new Shared(
                 gateway.broker(),
                 gateway.catalog().clusterId(),
-                gateway.config().limits().batchBytesMax(),
+                gateway.config().limits().bodyBytesMax(),
                 gateway.contentMemory(),
                 gateway.newMetrics(Setting.LISTEN_AMQP_PORT.gateway())));
     }

@@ -29,7 +29,7 @@ public final class StompGateway implements CommandGateway {
     public StompGateway(GatewayContext gateway) {
         this(new Shared(
                 gateway.broker(),
-                gateway.config().limits().batchBytesMax(),
+                gateway.config().limits().bodyBytesMax(),
                 gateway.contentMemory(),
                 gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway())));
     }

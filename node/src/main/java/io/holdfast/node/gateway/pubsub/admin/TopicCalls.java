@@ -52,7 +52,7 @@ public final class TopicCalls {
     private CompletableFuture<Topic> create(RequestContext context, Topic topic) {
         ResourceName name = ResourceName.parseNew(ResourceName.Kind.TOPIC, topic.getName());
         CreateTopicRequest.Builder create = CreateTopicRequest.newBuilder();
-        create.getConfigBuilder().setMaxMessageBytes(Limits.LARGE_BATCH_BYTES);
+        create.getConfigBuilder().setMaxMessageBytes(Limits.SECOND_LEVEL_BATCH_BYTES);
         create.getEntryBuilder().setProject(name.project()).setId(name.id());
         TopicFields.read(topic, TopicFields.MUTABLE, create.getConfigBuilder(), create.getEntryBuilder());
         return resources
