@@ -102,7 +102,7 @@ class AmqpBacklogIT extends AmqpCluster {
     }
 
     @Test
-    void shouldKeepOnlyRejectedMessagesThatTheExchangeRoutesNowhere() throws Exception {
+    void shouldKeepTheMessagesThatTheExchangeRoutesNowhere() throws Exception {
         Channel channel = confirming(2);
         channel.queueDeclare("lost", true, false, false, Map.of("x-dead-letter-exchange", "none", "x-max-length", 1));
         for (int i = 0; i < 3; i++) {
@@ -114,7 +114,7 @@ class AmqpBacklogIT extends AmqpCluster {
 
         assertThat(client.deadLetters("lost", "declared").list())
                 .extracting(letter -> new String(letter.record().value(), UTF_8))
-                .containsExactly("rejected 0", "rejected 1", "rejected 2");
+                .containsExactly("dropped", "rejected 0", "dropped", "rejected 1", "dropped", "rejected 2");
     }
 
     @ParameterizedTest

@@ -158,7 +158,7 @@ final class NodeServices {
         }
     }
 
-    private static Broker.Queues startDeclaredQueues(
+    private Broker.Queues startDeclaredQueues(
             NodeContext node,
             NodeFoundation base,
             NodeSecurity security,
@@ -167,7 +167,8 @@ final class NodeServices {
             DeadLetterPublisher deadLetters,
             Steps steps) {
         TemporaryQueues temporary = steps.started(
-                "temporary queues", new TemporaryQueues(node, base.channels, base.server, topology, deadLetters));
+                "temporary queues",
+                new TemporaryQueues(node, base.channels, base.server, topology, queueGroups.temporaryLetters()));
         return new Broker.Queues(
                 topology,
                 steps.started("exchanges", new ExchangeServices(node, topology, logged, temporary, logged::unusedFor)),

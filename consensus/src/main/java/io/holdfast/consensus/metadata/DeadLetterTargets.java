@@ -21,6 +21,11 @@ public final class DeadLetterTargets {
         return topic == null || obstacle(topic) != null ? null : topic;
     }
 
+    /** Whether the settings of the group name an exchange or a topic for its dead letters. */
+    public static boolean isNamed(GroupRow group) {
+        return group.getConfig().hasDeadLetterExchange() || group.getConfig().hasDeadLetterTopic();
+    }
+
     private static @Nullable String obstacle(TopicRow topic) {
         if (Topics.isSystem(topic.getName())) {
             return "is a system topic";

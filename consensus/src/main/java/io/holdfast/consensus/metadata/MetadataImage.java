@@ -3,13 +3,17 @@ package io.holdfast.consensus.metadata;
 import com.google.common.collect.ImmutableClassToInstanceMap;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
+import io.holdfast.internal.v1.DrainingGroupRow;
 import io.holdfast.internal.v1.Founder;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.NodeStateRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.NodeState;
+import io.holdfast.v1.QueueDeclaration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -103,6 +107,32 @@ public final class MetadataImage {
     /** The queue groups. */
     public QueueGroups groups() {
         return section(QueueGroups.class);
+    }
+
+    public DrainingGroups draining() {
+        return section(DrainingGroups.class);
+    }
+
+    /** The queue groups that need the records of a partition: those of its topic, and deleted ones that still drain it. */
+    public List<GroupRow> groupsUsing(GroupId partition) {
+        TopicRow topic = topic(partition.topicId());
+        List<GroupRow> using = new ArrayList<>(topic == null ? List.of() : groups().of(topic.getName()));
+        for (DrainingGroupRow row : draining().ofTopic(partition.topicId())) {
+            if (row.getPartitionsList().contains(partition.partition())) {
+                using.add(row.getGroup());
+            }
+        }
+        return using;
+    }
+
+    /** The declaration of the queue that a group belongs to, also while it drains; null if there is none. */
+    public @Nullable QueueDeclaration declarationOf(GroupRow group) {
+        DrainingGroupRow deleted = draining().get(group.getGroupId());
+        if (deleted != null) {
+            return deleted.hasQueue() ? deleted.getQueue() : null;
+        }
+        DeclaredQueue queue = namespaces().queueOf(group);
+        return queue == null ? null : queue.getDeclaration();
     }
 
     /** The snapshots of queue groups. */

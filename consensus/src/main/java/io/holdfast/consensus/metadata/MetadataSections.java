@@ -19,6 +19,7 @@ final class MetadataSections {
             new Registration<>(QueueGroups.class, QueueGroups.EMPTY, QueueGroups::of, QueueGroupCommands::apply),
             new Registration<>(
                     GroupSnapshots.class, GroupSnapshots.EMPTY, GroupSnapshots::of, GroupSnapshotCommands::apply),
+            new Registration<>(DrainingGroups.class, DrainingGroups.EMPTY, DrainingGroups::of, DrainCommands::apply),
             new Registration<>(Producers.class, Producers.EMPTY, Producers::of, ProducerCommands::apply),
             new Registration<>(Users.class, Users.EMPTY, Users::of, UserCommands::apply),
             new Registration<>(Engines.class, Engines.EMPTY, Engines::of, EngineCommands::apply),

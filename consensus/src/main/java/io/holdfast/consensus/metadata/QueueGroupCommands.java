@@ -129,11 +129,12 @@ final class QueueGroupCommands {
             return image;
         }
         context.reply().setGroup(existing);
+        MetadataImage before = command.getDrains() ? DrainCommands.begin(image, List.of(existing), context) : image;
         if (Projects.endsItsTopic(image, existing)) {
-            return new TopicCommands(image, context).delete(existing.getTopic());
+            return new TopicCommands(before, context).delete(existing.getTopic());
         }
         Namespaces namespaces = image.namespaces();
-        return image.with(
+        return before.with(
                 context.index(),
                 groups.without(command.getTopic(), command.getName()),
                 namespaces.queueOf(existing) == null ? namespaces : namespaces.withoutQueueOf(command.getTopic()));

@@ -137,7 +137,10 @@ final class TopicCommands {
         if (topic == null
                 || !command.getKeepForGroups()
                 || image.groups().of(topic.getName()).isEmpty()) {
-            return delete(command.getName());
+            MetadataImage before = topic != null && command.getDrains()
+                    ? DrainCommands.begin(image, image.groups().of(topic.getName()), context)
+                    : image;
+            return new TopicCommands(before, context).delete(command.getName());
         }
         TopicRow left = Projects.asDeleted(topic).toBuilder()
                 .setVersion(context.index())
@@ -155,11 +158,23 @@ final class TopicCommands {
         }
         context.reply().setTopic(topic);
         context.events().add(ClusterEvents.deletionOf(name));
+        boolean stays = !Topics.isDraining(name)
+                && !image.draining().ofTopic(topic.getTopicId()).isEmpty();
         return image.with(
                 context.index(),
                 image.snapshots().without(snapshot -> snapshot.getTopicId() == topic.getTopicId()),
-                topics.without(name),
+                stays ? topics.without(name).with(asDraining(topic)) : topics.without(name),
+                stays ? image.draining() : image.draining().withoutTopic(topic.getTopicId()),
                 image.groups().withoutTopic(name),
                 image.namespaces().withoutQueueOf(name));
+    }
+
+    /** Its name and its subjects are free for other topics, and no retention applies. */
+    private static TopicRow asDraining(TopicRow topic) {
+        return topic.toBuilder()
+                .setName(Topics.drainingName(topic.getTopicId()))
+                .clearConfig()
+                .clearEntry()
+                .build();
     }
 }

@@ -27,6 +27,8 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
     /** For the other system topics. Users have others that begin with two underscores, as programs for Kafka create them. */
     private static final String RESERVED = "__holdfast";
 
+    private static final String DRAINING = RESERVED + "-deleted-";
+
     static Topics of(MetadataImageRow snapshot) {
         return new Topics(
                         EMPTY.byName,
@@ -80,6 +82,15 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
     /** Whether the partitions of this topic store the cluster's own state instead of records. */
     public static boolean isSystem(String name) {
         return name.equals(CONSUMER_GROUPS) || name.startsWith(RESERVED);
+    }
+
+    /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}. */
+    public static boolean isDraining(String name) {
+        return name.startsWith(DRAINING);
+    }
+
+    static String drainingName(long topicId) {
+        return DRAINING + topicId;
     }
 
     /** Whether the topic deletes records after its queue group has settled them. */

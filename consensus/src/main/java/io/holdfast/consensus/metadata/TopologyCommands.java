@@ -6,10 +6,10 @@ import io.holdfast.internal.v1.CreateGroupCommand;
 import io.holdfast.internal.v1.CreateQueueCommand;
 import io.holdfast.internal.v1.DeleteExchangeCommand;
 import io.holdfast.internal.v1.DeleteGroupCommand;
+import io.holdfast.internal.v1.DeleteQueuesCommand;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataResult;
-import io.holdfast.internal.v1.QueueName;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TopologyCommand;
 import io.holdfast.record.DeadLetterTopics;
@@ -58,7 +58,7 @@ final class TopologyCommands {
             case CREATE_EXCHANGE -> create(command.getCreateExchange());
             case DELETE_EXCHANGE -> delete(command.getDeleteExchange());
             case CREATE_QUEUE -> create(command.getCreateQueue());
-            case DELETE_QUEUES -> delete(command.getDeleteQueues().getQueuesList());
+            case DELETE_QUEUES -> delete(command.getDeleteQueues());
             case BIND -> bind(command.getBind());
             case UNBIND -> with(namespace.change().remove(command.getUnbind()));
         };
@@ -149,8 +149,8 @@ final class TopologyCommands {
                                 .build());
     }
 
-    private MetadataImage delete(List<QueueName> names) {
-        List<DeclaredQueue> queues = names.stream()
+    private MetadataImage delete(DeleteQueuesCommand command) {
+        List<DeclaredQueue> queues = command.getQueuesList().stream()
                 .distinct()
                 .map(name -> {
                     DeclaredQueue queue = namespace.queue(name.getName());
@@ -164,17 +164,21 @@ final class TopologyCommands {
                 .forEach(queue -> rest.removeQueue(queue.getDeclaration().getName()));
         MetadataImage after = queues.isEmpty() ? image : with(rest);
         for (DeclaredQueue queue : queues) {
-            after = queue.hasLogged() ? without(after, queue.getLogged()) : after;
+            after = queue.hasLogged() ? without(after, queue.getLogged(), command.getDrains()) : after;
         }
         return after;
     }
 
-    /** The queue goes with its group. A topic that has got another group meanwhile stays, and so do dead letters of an earlier topic. */
-    private MetadataImage without(MetadataImage before, LoggedPlace place) {
+    /**
+     * The queue goes with its group. A topic that has got another group meanwhile stays. So do dead letters of an earlier topic, and those that
+     * were meant for an exchange.
+     */
+    private MetadataImage without(MetadataImage before, LoggedPlace place, boolean drains) {
         MetadataImage after = new QueueGroupCommands(before, context)
                 .delete(DeleteGroupCommand.newBuilder()
                         .setTopic(place.getTopic())
                         .setName(place.getGroup())
+                        .setDrains(drains)
                         .build());
         if (!place.getOwnsTopic() || !after.groups().of(place.getTopic()).isEmpty()) {
             return after;
@@ -184,6 +188,8 @@ final class TopologyCommands {
         return letters != null
                         && letters.getDeadLettersOf() != 0
                         && letters.getTopicId() > place.getTopicId()
+                        && (!drains || letters.getDeadLettersOf() >= place.getGroupId())
+                        && after.draining().get(place.getGroupId()) == null
                         && after.groups().of(letters.getName()).isEmpty()
                 ? new TopicCommands(after, context).delete(letters.getName())
                 : after;

@@ -73,6 +73,14 @@ public final class DeadLetterSource {
         });
     }
 
+    /** Whether any dead record of a group waits for its dead-letter topic. */
+    public boolean hasForTopic(long groupId) {
+        return partition.ask(table -> {
+            QueueState state = table.state(groupId);
+            return state != null && state.dead().hasPendingForTopic();
+        });
+    }
+
     /** The oldest dead records of a group that go to its exchange, as many as fit in memory. */
     public CompletableFuture<List<DeadLetter>> oldestRouted(long groupId, int max) {
         return CompletableFuture.supplyAsync(() -> read(groupId, dead -> true, true, max), executor);
@@ -137,16 +145,11 @@ public final class DeadLetterSource {
         return letters;
     }
 
-    /**
-     * Records that the exchange has answered for all dead records with lower numbers.
-     *
-     * @param keptNumbers of those that go to the dead-letter topic instead
-     */
-    public CompletableFuture<QueueResult> routed(long groupId, long belowNumber, List<Long> keptNumbers) {
+    /** Records what the exchange has answered for the oldest dead records. */
+    public CompletableFuture<QueueResult> routed(long groupId, QueueDeadRouted answers) {
         return coordinator.change(table -> QueueOperation.newBuilder()
                 .setGroupId(groupId)
-                .setDeadRouted(
-                        QueueDeadRouted.newBuilder().setBelowNumber(belowNumber).addAllKeptNumbers(keptNumbers))
+                .setDeadRouted(answers)
                 .build());
     }
 

@@ -64,7 +64,11 @@ public final class SelectiveGroups {
 
     /** Completes when the leader has looked ahead for the group's records, or has tried for half a second, or cannot read on. */
     public CompletableFuture<Void> whenSearched(long groupId) {
-        MatchSearch search = of(groupId, resources.policies().of(groupId));
+        return whenSearched(groupId, resources.policies().of(groupId));
+    }
+
+    private CompletableFuture<Void> whenSearched(long groupId, @Nullable QueuePolicy policy) {
+        MatchSearch search = of(groupId, policy);
         return search == null ? DONE : search.proceed().exceptionally(membersGetIt -> null);
     }
 
@@ -113,7 +117,7 @@ public final class SelectiveGroups {
     CompletableFuture<Void> advance(long groupId, QueuePolicy policy, long target) {
         return !policy.isSelective()
                 ? DONE
-                : whenSearched(groupId)
+                : whenSearched(groupId, policy)
                         .thenCompose(ok -> advance(groupId, matches(groupId, policy), cursor(groupId, policy), target));
     }
 

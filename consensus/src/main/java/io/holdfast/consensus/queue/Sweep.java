@@ -31,6 +31,9 @@ final class Sweep {
     private final long groupId;
     private final QueuePolicy policy;
     private final BacklogPolicy rules;
+    /** When the group was deleted, or {@link TimeToLive#NEVER}. Its time and its log end there. */
+    private final long deletedMs;
+
     private final Deadlines deadlines;
     private final PriorityIndex priorities;
     private final ValueBytes sizes;
@@ -42,6 +45,7 @@ final class Sweep {
     /** When the next record expires. */
     private volatile long expiryMs = TimeToLive.NEVER;
 
+    private volatile boolean isComplete;
     private volatile long failedMs;
     private volatile long servedMs;
     private volatile boolean isRunning;
@@ -54,13 +58,15 @@ final class Sweep {
             RecordCache.View records,
             Executor executor,
             long groupId,
-            QueuePolicy policy) {
+            QueuePolicy policy,
+            long deletedMs) {
         this.partition = partition;
         this.coordinator = coordinator;
         this.records = records;
         this.executor = executor;
         this.groupId = groupId;
         this.policy = policy;
+        this.deletedMs = deletedMs;
         rules = policy.backlog();
         deadlines = new Deadlines(records, rules.ttlMs());
         priorities = new PriorityIndex(partition, records, groupId, rules.priorityMax());
@@ -80,6 +86,11 @@ final class Sweep {
     /** When a record becomes a dead letter by expiring, or {@link TimeToLive#NEVER}. */
     long nextLetterMs() {
         return rules.keepsDropped() ? expiryMs : TimeToLive.NEVER;
+    }
+
+    /** Whether the last round has left nothing to drop. */
+    boolean isComplete() {
+        return isComplete;
     }
 
     /** Notes that a member has got records. */
@@ -159,12 +170,18 @@ final class Sweep {
 
     /** A round ends however many records arrive meanwhile, because it keeps its time and its end of the log. */
     private CompletableFuture<Void> begin() {
+        isComplete = policy.paused();
         seenIndex = partition.appliedIndex();
         dueMs = TimeToLive.NEVER;
         if (policy.paused()) {
             return DONE;
         }
         long endOfLog = partition.stableOffset();
+        if (deletedMs != TimeToLive.NEVER) {
+            long end = partition.offsetAt(deletedMs + 1);
+            // An open transaction can hide records that were due.
+            return end > endOfLog ? DONE : step(new TimeToLive(rules, deletedMs, TimeToLive.NEVER), end, List.of());
+        }
         if (rules.priorityMax() > 0 && priorities.read(ask(QueueState::floor), endOfLog)) {
             dueMs = 0;
         }
@@ -193,6 +210,7 @@ final class Sweep {
         List<QueueOperation> operations =
                 dropped.isEmpty() ? List.of() : Drops.of(groupId, rules, dropped, cause, lettersMax(), records);
         if (operations.isEmpty() || operations.equals(before)) {
+            isComplete = dropped.isEmpty();
             dueMs = Math.min(dueMs, expiryMs);
             return DONE;
         }

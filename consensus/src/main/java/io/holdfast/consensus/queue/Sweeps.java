@@ -20,6 +20,7 @@ public final class Sweeps {
     private final RecordCache.View records;
     private final QueueResources resources;
     private final Map<Long, Sweep> sweeps = new ConcurrentHashMap<>();
+    private final Map<Long, Sweep> draining = new ConcurrentHashMap<>();
 
     Sweeps(QueuePartition partition, QueueCoordinator coordinator, RecordCache.View records, QueueResources resources) {
         this.partition = partition;
@@ -33,7 +34,25 @@ public final class Sweeps {
                 groupId,
                 (id, sweep) -> sweep != null && sweep.isFor(policy)
                         ? sweep
-                        : new Sweep(partition, coordinator, records, resources.executor(), groupId, policy));
+                        : new Sweep(
+                                partition,
+                                coordinator,
+                                records,
+                                resources.executor(),
+                                groupId,
+                                policy,
+                                TimeToLive.NEVER));
+    }
+
+    /** Makes dead letters of some records that had expired or overflowed when their group was deleted. Completes with true if none is left. */
+    public CompletableFuture<Boolean> drain(long groupId, QueuePolicy policy, long deletedMs) {
+        if (!policy.backlog().keepsDropped()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Sweep sweep = draining.computeIfAbsent(
+                groupId,
+                id -> new Sweep(partition, coordinator, records, resources.executor(), groupId, policy, deletedMs));
+        return sweep.request().thenApply(ok -> sweep.isComplete());
     }
 
     /** Completes when the group's time to live and limits have been applied to the records that exist now, or that has failed. */
@@ -59,6 +78,7 @@ public final class Sweeps {
      */
     public void watch(Collection<Long> groupIds) {
         sweeps.keySet().retainAll(groupIds);
+        draining.keySet().removeIf(resources.policies()::isDeleted);
         long nowMs = partition.nowMs();
         for (long groupId : groupIds) {
             QueuePolicy policy = resources.policies().of(groupId);

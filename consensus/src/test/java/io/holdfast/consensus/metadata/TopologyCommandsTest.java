@@ -4,7 +4,10 @@ import static io.holdfast.internal.v1.MetadataResult.METADATA_RESULT_INVALID;
 import static io.holdfast.internal.v1.MetadataResult.METADATA_RESULT_VERSION_MISMATCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.internal.v1.ConfirmDrainsCommand;
+import io.holdfast.internal.v1.ConfirmedDrain;
 import io.holdfast.internal.v1.CreateGroupCommand;
 import io.holdfast.internal.v1.CreateQueueCommand;
 import io.holdfast.internal.v1.CreateTopicCommand;
@@ -12,12 +15,15 @@ import io.holdfast.internal.v1.DeleteExchangeCommand;
 import io.holdfast.internal.v1.DeleteGroupCommand;
 import io.holdfast.internal.v1.DeleteQueuesCommand;
 import io.holdfast.internal.v1.DeleteTopicCommand;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.MetadataReply;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.QueueName;
 import io.holdfast.internal.v1.TopologyCommand;
 import io.holdfast.v1.Binding;
+import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.Exchange;
 import io.holdfast.v1.LoggedPlace;
@@ -114,6 +120,45 @@ class TopologyCommandsTest {
 
     private static Binding.Builder binding(String source, String queue) {
         return Binding.newBuilder().setSource(source).setQueue(queue);
+    }
+
+    @Test
+    void shouldKeepADeletedTopicThroughASnapshotUntilEachPartitionHasDrained() throws IOException {
+        PartitionAssignment partition = PartitionAssignment.getDefaultInstance();
+        long topicId = topic(CreateTopicCommand.newBuilder()
+                .setName("jobs")
+                .addAssignments(partition)
+                .addAssignments(partition));
+        QueueConfig.Builder config =
+                QueueConfig.newBuilder().setDeadLetterExchange(DeadLetterExchange.getDefaultInstance());
+        GroupRow group = apply(MetadataCommand.newBuilder()
+                        .setCreateGroup(CreateGroupCommand.newBuilder()
+                                .setTopic("jobs")
+                                .setName("g")
+                                .setConfig(config)))
+                .getGroup();
+
+        apply(MetadataCommand.newBuilder()
+                .setDeleteTopic(DeleteTopicCommand.newBuilder().setName("jobs").setDrains(true)));
+        confirmDrain(group, 0);
+        confirmDrain(group, 0);
+        image = MetadataImage.of(image.toRow(index, 1, index));
+
+        assertThat(image.topics()).containsOnlyKeys(Topics.drainingName(topicId));
+        assertThat(image.groups().all()).isEmpty();
+        assertThat(image.groupsUsing(GroupId.ofPartition(topicId, 0))).isEmpty();
+        assertThat(image.groupsUsing(GroupId.ofPartition(topicId, 1))).containsExactly(group);
+        confirmDrain(group, 1);
+        assertThat(image.topics()).isEmpty();
+        assertThat(image.draining().all()).isEmpty();
+    }
+
+    private void confirmDrain(GroupRow group, int partition) throws IOException {
+        apply(MetadataCommand.newBuilder()
+                .setConfirmDrains(ConfirmDrainsCommand.newBuilder()
+                        .addConfirmed(ConfirmedDrain.newBuilder()
+                                .setGroupId(group.getGroupId())
+                                .setPartition(partition))));
     }
 
     @Test

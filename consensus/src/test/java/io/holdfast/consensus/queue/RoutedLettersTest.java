@@ -7,6 +7,7 @@ import io.holdfast.consensus.queue.DeadLetterSource.DeadLetter;
 import io.holdfast.consensus.queue.DeadLetterSource.Target;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.DeathCause;
+import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.Outcome;
@@ -58,8 +59,12 @@ class RoutedLettersTest {
             assertThat(source.next(GROUP)).isEqualTo(Target.EXCHANGE);
             long first = source.oldestRouted(GROUP, 10).join().get(0).dead().getNumber();
 
-            source.routed(GROUP, first + 3, List.of(first + 1)).join();
-            source.routed(GROUP, first + 3, List.of(first + 1)).join(); // repeated by another leader
+            QueueDeadRouted answers = QueueDeadRouted.newBuilder()
+                    .setBelowNumber(first + 3)
+                    .addKeptNumbers(first + 1)
+                    .build();
+            source.routed(GROUP, answers).join();
+            source.routed(GROUP, answers).join(); // repeated by another leader
             group.partition.restart();
 
             List<DeadLetter> kept = source.oldest(GROUP, TOPIC, TOPIC + 1, 10).join();
@@ -80,7 +85,12 @@ class RoutedLettersTest {
         group.config.setDeadLetterExchange(DeadLetterExchange.getDefaultInstance());
         settleNew(1, Outcome.OUTCOME_REJECT);
 
-        source.routed(GROUP, Long.MAX_VALUE, List.of()).join();
+        source.routed(
+                        GROUP,
+                        QueueDeadRouted.newBuilder()
+                                .setBelowNumber(Long.MAX_VALUE)
+                                .build())
+                .join();
 
         assertThat(group.dead()).hasSize(2);
         assertThat(source.oldestRouted(GROUP, 10).join()).isEmpty();

@@ -1,6 +1,7 @@
 package io.holdfast.node.admin;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.metadata.TopicSplits;
@@ -243,7 +244,8 @@ public final class TopicOperations {
         MetadataCommand command = MetadataCommand.newBuilder()
                 .setDeleteTopic(DeleteTopicCommand.newBuilder()
                         .setName(request.getName())
-                        .setKeepForGroups(request.getKeepForGroups()))
+                        .setKeepForGroups(request.getKeepForGroups())
+                        .setDrains(state.image().supports(FeatureLevel.THIRD)))
                 .build();
         return metadata.submit(command, left).thenCompose(reply -> {
             check(reply, request.getName());

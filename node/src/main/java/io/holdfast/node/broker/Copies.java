@@ -177,7 +177,8 @@ final class Copies {
                     exchange,
                     settings.deadLetterRoutingKey(),
                     message,
-                    DeadLetterRoute.Cause.MAXLEN);
+                    DeadLetterRoute.Cause.MAXLEN,
+                    new DeadLetterRoute.Attempts());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.broker;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.message.DeadLetterRoute;
+import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
@@ -68,7 +69,8 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
             String exchange,
             @Nullable String routingKey,
             Message message,
-            Cause cause) {
+            Cause cause,
+            Attempts attempts) {
         Origin origin = new Origin(namespace, queue);
         long bytes = Allowance.bytes(message);
         Letters letters = take(origin, bytes);
@@ -78,12 +80,16 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         }
         CompletableFuture<Fate> fate = new CompletableFuture<>();
         long nowMs = System.currentTimeMillis();
-        letters.line.handOver(() -> started.join()
-                .courier
-                .send(() -> plan(namespace, Deaths.noted(message, queue, cause, exchange, routingKey, nowMs)), fate));
+        letters.line.handOver(() -> started.thenCompose(
+                        ok -> plan(namespace, Deaths.noted(message, queue, cause, exchange, routingKey, nowMs)))
+                .thenCompose(copies -> sendEach(copies, attempts, fate))
+                .exceptionally(failure -> {
+                    fate.completeExceptionally(failure);
+                    return null;
+                }));
         return fate.whenComplete((known, failure) -> giveBack(origin, letters, bytes))
                 .exceptionally(DeadLetterPublisher::ofUnsent)
-                .thenApply(this::result);
+                .thenApply(known -> result(known, attempts));
     }
 
     /** Null if no memory is left. No letter is too large while some is. */
@@ -116,10 +122,54 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
 
     private List<Copy> copies(String namespace, Message letter) {
         Set<String> cycle = Deaths.cycle(letter);
-        Route route = parts().copies()
-                .route(namespace, letter.exchange(), Deaths.keys(letter), letter.headers())
-                .only(queue -> !cycle.contains(queue.getDeclaration().getName()));
-        return parts().copies().make(letter, route).copies();
+        Route all = parts().copies().route(namespace, letter.exchange(), Deaths.keys(letter), letter.headers());
+        Route route = all.only(queue -> !cycle.contains(queue.getDeclaration().getName()));
+        List<Copy> copies = parts().copies().make(letter, route).copies();
+        if (copies.isEmpty()
+                && all.queues().size() + all.delayed().size()
+                        > route.queues().size() + route.delayed().size()) {
+            throw Refusal.invalid("change the dead-letter exchange: the letter would circle without end");
+        }
+        return copies;
+    }
+
+    /** Like {@link Courier#send}, without the copies that an earlier attempt has stored. */
+    private CompletableFuture<Void> sendEach(List<Copy> copies, Attempts attempts, CompletableFuture<Fate> fate) {
+        CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
+        CompletableFuture<Fate> all = CompletableFuture.completedFuture(Fate.GONE);
+        for (Copy copy : copies) {
+            String destination = destination(copy);
+            CompletableFuture<Fate> one = new CompletableFuture<>();
+            if (attempts.hasStored(destination)) {
+                one.complete(Fate.STORED);
+            } else {
+                List<Copy> due = List.of(attempts.hasTried(destination) ? withoutOverflow(copy) : copy);
+                begun = begun.thenCompose(
+                        ok -> started.join().courier.send(() -> CompletableFuture.completedFuture(due), one));
+            }
+            all = all.thenCombine(one.exceptionally(unknown -> Fate.FAILED), (soFar, ofCopy) -> {
+                attempts.note(destination, ofCopy == Fate.STORED);
+                return soFar.and(ofCopy);
+            });
+        }
+        all.thenAccept(fate::complete);
+        return begun;
+    }
+
+    private static String destination(Copy copy) {
+        if (copy instanceof Copy.Logged logged) {
+            return "topic " + logged.topic().getTopicId();
+        }
+        return copy instanceof Copy.Temporary temporary
+                ? "queue " + temporary.queue().getQueueId()
+                : "live";
+    }
+
+    /** A full queue must not send a further dead letter of its own for each attempt. */
+    private static Copy withoutOverflow(Copy copy) {
+        return copy instanceof Copy.Logged logged
+                ? new Copy.Logged(logged.topic(), logged.subject(), logged.record(), logged.scheduled(), null)
+                : copy;
     }
 
     /** An invalid letter would be as invalid in each further attempt. */
@@ -131,11 +181,11 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         return Fate.UNFIT;
     }
 
-    /** A full queue does not get the letter later, because each attempt would give the other queues a further copy. */
-    private Result result(Fate fate) {
+    private Result result(Fate fate, Attempts attempts) {
         Result result = switch (fate) {
             case STORED -> Result.STORED;
-            case GONE, REFUSED, NO_ROOM -> Result.UNWANTED;
+            case GONE -> Result.UNROUTED;
+            case REFUSED, NO_ROOM -> Result.FULL;
             case UNFIT -> Result.UNFIT;
             case FAILED ->
                 throw Refusal.later(
@@ -144,7 +194,9 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                                 RETRY_AFTER)
                         .withUnknownOutcome();
         };
-        (fate == Fate.STORED ? parts().metrics().deadLetters : parts().metrics().unroutedDeadLetters).inc();
+        if (attempts.end(result)) {
+            (fate == Fate.STORED ? parts().metrics().deadLetters : parts().metrics().unroutedDeadLetters).inc();
+        }
         return result;
     }
 }

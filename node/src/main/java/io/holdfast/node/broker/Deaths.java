@@ -8,18 +8,22 @@ import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.TypedValue;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The history of a dead letter, in the headers that RabbitMQ writes. x-death has an entry for each queue and reason, the latest first. */
 final class Deaths {
     private static final String HISTORY = "x-death";
+    /** Has the queues of {@link #cycle}. Consumers do not get it, so a message that a client publishes again starts without it. */
+    private static final String PATH = "x-death-path";
+
     private static final String QUEUE = "queue";
     private static final String REASON = "reason";
     private static final String COUNT = "count";
@@ -36,6 +40,15 @@ final class Deaths {
         Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
         Map<String, TypedValue> death = death(message, queue, cause, nowMs);
         headers.put(HISTORY, TypedValues.of(with(history(message), death)));
+        if (cause == Cause.REJECTED) {
+            headers.remove(PATH);
+        } else {
+            headers.put(
+                    PATH,
+                    TypedValues.of(Stream.concat(cycle(message).stream(), Stream.of(queue))
+                            .map(TypedValues::of)
+                            .toList()));
+        }
         for (String field : List.of(REASON, QUEUE, "exchange")) {
             TypedValue value = Objects.requireNonNull(death.get(field));
             headers.putIfAbsent("x-first-death-" + field, value);
@@ -115,16 +128,20 @@ final class Deaths {
         return entry.getTable().getFieldsOrDefault(name, TypedValues.NULL);
     }
 
-    /** The queues that a dead letter has left since a client last rejected it. In them, it would circle without end. */
+    /** The queues that a dead letter has left since a client last published or rejected it. In them, it would circle without end. */
     static Set<String> cycle(Message noted) {
-        Set<String> queues = new HashSet<>();
-        TypedValue rejected = reason(Cause.REJECTED);
-        for (TypedValue entry : history(noted)) {
-            if (field(entry, REASON).equals(rejected)) {
-                break;
-            }
-            queues.add(field(entry, QUEUE).getText().toStringUtf8());
+        return noted.headers().getOrDefault(PATH, TypedValues.NULL).getList().getValuesList().stream()
+                .map(queue -> queue.getText().toStringUtf8())
+                .collect(Collectors.toSet());
+    }
+
+    /** The message as its consumers get it. */
+    static Message withoutPath(Message message) {
+        if (!message.headers().containsKey(PATH)) {
+            return message;
         }
-        return queues;
+        Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
+        headers.remove(PATH);
+        return message.withHeaders(headers);
     }
 }

@@ -54,7 +54,7 @@ final class HeldMessages {
 
         @Override
         public Message message() {
-            return RoutingKeys.withoutHidden(inQueue.message());
+            return Deaths.withoutPath(RoutingKeys.withoutHidden(inQueue.message()));
         }
 
         @Override

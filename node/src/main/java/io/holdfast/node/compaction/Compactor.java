@@ -107,8 +107,7 @@ public final class Compactor implements AutoCloseable {
         }
         boolean splitOff =
                 topic.getAssignments(replica.group().group().partition()).hasParent();
-        Scope scope = CompactionDue.of(
-                replica, topic.getConfig().getCompaction(), unsettled(topic, replica), splitOff, nowMs);
+        Scope scope = CompactionDue.of(replica, topic.getConfig().getCompaction(), unsettled(replica), splitOff, nowMs);
         if (scope == null) {
             return;
         }
@@ -136,8 +135,8 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** The first offset that a queue group of the topic, or the relay to bound queues, still needs. */
-    private long unsettled(TopicRow topic, PartitionReplica replica) {
-        List<Long> groups = state.image().groups().of(topic.getName()).stream()
+    private long unsettled(PartitionReplica replica) {
+        List<Long> groups = state.image().groupsUsing(replica.group().group()).stream()
                 .map(GroupRow::getGroupId)
                 .toList();
         return Math.min(

@@ -65,7 +65,7 @@ final class NamespaceChanges {
                     .toList();
             return logged.isEmpty()
                     ? Step.change(TopologyChanges.in(name).setDeleteNamespace(true))
-                    : new Step.First<>(QueueRemoval.command(logged).build());
+                    : new Step.First<>(QueueRemoval.command(image, logged).build());
         });
     }
 

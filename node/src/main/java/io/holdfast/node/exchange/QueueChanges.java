@@ -213,7 +213,7 @@ final class QueueChanges {
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)
-                                    ? Step.change(QueueRemoval.command(List.of(queue)))
+                                    ? Step.change(QueueRemoval.command(image, List.of(queue)))
                                     : Step.unchanged()))
                     .thenApply(isChanged -> counts.getReady());
         });

@@ -63,7 +63,8 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
             node.access().checkQuietly(context, CALL, List.of(ExchangeAccess.queue(ACTION_CREATE, existing)));
         }
         if (existing != null && hosts.hasEnded(existing)) {
-            return new Step.First<>(QueueRemoval.command(List.of(existing)).build());
+            return new Step.First<>(
+                    QueueRemoval.command(image, List.of(existing)).build());
         }
         if (existing != null) {
             DeclarationRules.checkEquivalent(hosts.usable(existing, connection).getDeclaration(), declaration);

@@ -2,6 +2,8 @@ package io.holdfast.node.exchange;
 
 import com.google.common.collect.Lists;
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.DeleteQueuesCommand;
 import io.holdfast.internal.v1.QueueName;
 import io.holdfast.internal.v1.TopologyCommand;
@@ -32,8 +34,9 @@ final class QueueRemoval {
     }
 
     /** @param queues of one namespace; at least one */
-    static TopologyCommand.Builder command(List<DeclaredQueue> queues) {
-        DeleteQueuesCommand.Builder delete = DeleteQueuesCommand.newBuilder();
+    static TopologyCommand.Builder command(MetadataImage image, List<DeclaredQueue> queues) {
+        DeleteQueuesCommand.Builder delete =
+                DeleteQueuesCommand.newBuilder().setDrains(image.supports(FeatureLevel.THIRD));
         queues.forEach(queue -> delete.addQueues(
                 QueueName.newBuilder().setName(queue.getDeclaration().getName()).setQueueId(queue.getQueueId())));
         return TopologyChanges.in(queues.get(0).getDeclaration().getNamespace()).setDeleteQueues(delete);
@@ -62,7 +65,7 @@ final class QueueRemoval {
         changes.run(
                         node.ownRequest(),
                         image -> queues.stream().anyMatch(image.namespaces()::has)
-                                ? Step.change(command(queues))
+                                ? Step.change(command(image, queues))
                                 : Step.unchanged())
                 .whenComplete((isChanged, failure) -> {
                     if (failure == null || isStopped) {

@@ -88,7 +88,7 @@ final class TopologyLimits {
     }
 
     static void checkRoomForLogged(MetadataImage image) {
-        if (image.namespaces().logged().size() >= LOGGED_QUEUES_MAX) {
+        if (image.namespaces().logged().size() + image.draining().all().size() >= LOGGED_QUEUES_MAX) {
             throw Refusal.invalid("delete unused queues: the cluster has reached its limit of " + LOGGED_QUEUES_MAX
                     + " queues that are not temporary");
         }

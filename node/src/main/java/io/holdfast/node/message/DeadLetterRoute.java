@@ -1,6 +1,9 @@
 package io.holdfast.node.message;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the dead letters of queues to their dead-letter exchanges. Any thread; it does not block. */
@@ -10,17 +13,49 @@ public interface DeadLetterRoute {
      * Notes the death in the headers of the message, and publishes it. Calls for one queue keep their order.
      *
      * @param routingKey replaces that of the message; null: it stays
+     * @param attempts the same object for each attempt with this letter
      * @return completes when all queues have answered. After a failure, the caller tries again
      */
     CompletableFuture<Result> send(
-            String namespace, String queue, String exchange, @Nullable String routingKey, Message message, Cause cause);
+            String namespace,
+            String queue,
+            String exchange,
+            @Nullable String routingKey,
+            Message message,
+            Cause cause,
+            Attempts attempts);
+
+    /** What the attempts for one letter have achieved, so that a further one gives no queue a second copy. In memory only. */
+    final class Attempts {
+        private final Map<String, Boolean> isStored = new ConcurrentHashMap<>();
+        private final AtomicReference<Result> last = new AtomicReference<>();
+
+        public void note(String destination, boolean hasStored) {
+            isStored.put(destination, hasStored);
+        }
+
+        public boolean hasTried(String destination) {
+            return isStored.containsKey(destination);
+        }
+
+        public boolean hasStored(String destination) {
+            return isStored.getOrDefault(destination, false);
+        }
+
+        /** Returns whether the attempt before had another result. */
+        public boolean end(Result result) {
+            return last.getAndSet(result) != result;
+        }
+    }
 
     /** What became of a dead letter. */
     enum Result {
         STORED,
-        /** It has no queue, or one of its queues is full. */
-        UNWANTED,
-        /** One of its queues can never take it, for example because of its size. */
+        /** It has no queue. */
+        UNROUTED,
+        /** One of its queues is full. */
+        FULL,
+        /** One of its queues can never take it, for example because of its size. Or it would circle through all of them. */
         UNFIT
     }
 

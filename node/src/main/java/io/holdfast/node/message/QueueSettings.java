@@ -83,6 +83,12 @@ public record QueueSettings(
                 .startsWith("reject-publish");
     }
 
+    /** Whether the dead letters of a logged queue wait while their next queue is full or missing. Equivalent declarations can differ in this. */
+    public static boolean waitsForTargets(QueueDeclaration declaration) {
+        return TypedValues.of("at-least-once")
+                .equals(declaration.getArgumentsMap().get("x-dead-letter-strategy"));
+    }
+
     private static @Nullable Duration millis(Arguments arguments, String name, long min) {
         Long millis = arguments.integer(name, min, MILLIS_MAX);
         return millis == null ? null : Duration.ofMillis(millis);

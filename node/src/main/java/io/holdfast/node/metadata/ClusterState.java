@@ -4,6 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
+import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.partition.NewRecords;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -417,7 +418,7 @@ public final class ClusterState {
         if (topic != null && topic.getName().equals(name)) {
             return topic;
         }
-        if (topic != null) {
+        if (topic != null && !Topics.isDraining(topic.getName())) {
             throw Refusal.invalid("remove the topic id, or correct it: topic " + Long.toUnsignedString(topicId)
                     + " is not '" + name + "'");
         }
@@ -440,6 +441,12 @@ public final class ClusterState {
 
     /** Whether the topic of a partition was deleted. False if this node has not heard of the topic yet. */
     public boolean isDeleted(GroupId group) {
+        TopicRow topic = image.topic(group.topicId());
+        return topic == null ? isRemoved(group) : Topics.isDraining(topic.getName());
+    }
+
+    /** Like {@link #isDeleted}, but false while the partition stays for its dead letters. */
+    public boolean isRemoved(GroupId group) {
         MetadataImage known = image;
         return group.topicId() > 0 && group.topicId() < known.nextTopicId() && known.topic(group.topicId()) == null;
     }

@@ -1,6 +1,6 @@
 package io.holdfast.node.queue;
 
-import io.holdfast.consensus.metadata.QueueGroups;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.queue.GroupStart;
 import io.holdfast.consensus.queue.HeldKeys;
 import io.holdfast.consensus.queue.QueuePolicies;
@@ -23,12 +23,14 @@ public final class ImagePolicies implements QueuePolicies {
     @Override
     public @Nullable QueuePolicy of(long groupId) {
         GroupRow group = state.image().groups().get(groupId);
-        return group == null
-                ? null
-                : QueuePolicy.of(
-                        group.getTopic(),
-                        group.getConfig(),
-                        new GroupStart(group.getConfig().getStart(), group.getCreatedMs(), group.getEndsList()));
+        return group == null ? null : of(group);
+    }
+
+    static QueuePolicy of(GroupRow group) {
+        return QueuePolicy.of(
+                group.getTopic(),
+                group.getConfig(),
+                new GroupStart(group.getConfig().getStart(), group.getCreatedMs(), group.getEndsList()));
     }
 
     @Override
@@ -45,7 +47,9 @@ public final class ImagePolicies implements QueuePolicies {
 
     @Override
     public boolean isDeleted(long groupId) {
-        QueueGroups groups = state.image().groups();
-        return groupId < groups.nextId() && groups.get(groupId) == null;
+        MetadataImage image = state.image();
+        return groupId < image.groups().nextId()
+                && image.groups().get(groupId) == null
+                && image.draining().get(groupId) == null;
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.queue;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.consensus.filter.HeaderFilter;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.CreateGroupCommand;
 import io.holdfast.internal.v1.DeleteGroupCommand;
@@ -248,7 +249,8 @@ final class QueueGroupDirectory {
                         MetadataCommand.newBuilder()
                                 .setDeleteGroup(DeleteGroupCommand.newBuilder()
                                         .setTopic(topic)
-                                        .setName(name))
+                                        .setName(name)
+                                        .setDrains(state.image().supports(FeatureLevel.THIRD)))
                                 .build())
                 .thenApply(MetadataReply::getGroup);
     }

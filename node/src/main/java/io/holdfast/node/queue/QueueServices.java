@@ -17,6 +17,8 @@ public final class QueueServices implements AutoCloseable {
     private final QueueOperations members;
     private final QueueTicker ticker;
     private final SweepTicker sweeps;
+    private final GroupDrains drains;
+    private final TemporaryLetters temporaryLetters;
     private final SnapshotServices snapshots;
     private final PushGroups push;
 
@@ -45,8 +47,11 @@ public final class QueueServices implements AutoCloseable {
         node.api()
                 .add(new DeadLetterOperations(node.headers(), node.access(), groups::get, letters, redrive).service());
         snapshots = new SnapshotServices(node, log.appends(), new GroupsAtSnapshots(node, groups, local));
+        DeadLetterWriter writer = new DeadLetterWriter(node, log.appends());
+        temporaryLetters = new TemporaryLetters(exchanges, writer, node.executor());
         DeadLetterMover mover = new DeadLetterMover(
-                state, node.metadata(), log.appends(), node.forwarder(), new RoutedLetters(exchanges), metrics);
+                state, log.appends().limits(), writer, new RoutedLetters(state, exchanges), metrics);
+        drains = new GroupDrains(node);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
         sweeps = new SweepTicker(state, node.executor(), node.timer());
         push = new PushGroups(node, new QueuesForPush(node, leases, settlements));
@@ -54,6 +59,10 @@ public final class QueueServices implements AutoCloseable {
 
     public LocalQueues local() {
         return local;
+    }
+
+    public DeadLetterRoute temporaryLetters() {
+        return temporaryLetters;
     }
 
     /** Stops pushing. Call it while the partitions still take settlements. */
@@ -67,6 +76,7 @@ public final class QueueServices implements AutoCloseable {
         members.stop();
         ticker.close();
         sweeps.close();
+        drains.close();
         snapshots.close();
     }
 }

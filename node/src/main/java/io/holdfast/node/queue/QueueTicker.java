@@ -93,7 +93,7 @@ final class QueueTicker implements AutoCloseable {
         state.replicas().forEach((partition, replica) -> {
             TopicRow topic = replica.isOpen() || includesHibernated ? image.topic(partition.topicId()) : null;
             if (topic != null && state.leads(replica)) {
-                Set<Long> groupIds = image.groups().of(topic.getName()).stream()
+                Set<Long> groupIds = image.groupsUsing(partition).stream()
                         .filter(group -> GroupFilter.of(group.getConfig()).isSelective())
                         .map(GroupRow::getGroupId)
                         .collect(Collectors.toSet());

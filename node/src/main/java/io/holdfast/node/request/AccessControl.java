@@ -1,6 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -144,6 +145,7 @@ public final class AccessControl {
     private static boolean isSystemTopic(Need need) {
         return need.type() == ResourceType.RESOURCE_TYPE_TOPIC
                 && need.action() != Action.ACTION_DESCRIBE
+                && !(need.action() == Action.ACTION_DELETE && Topics.isDraining(need.name()))
                 && SystemTopics.isSystem(need.name());
     }
 

@@ -106,7 +106,7 @@ public final class Retention implements AutoCloseable {
         long bySize = config.getRetainBytes() > 0 && !config.getRejectWhenFull()
                 ? replica.log().offsetKeeping(config.getRetainBytes())
                 : 0;
-        List<Long> groups = state.image().groups().of(topic.getName()).stream()
+        List<Long> groups = state.image().groupsUsing(replica.group().group()).stream()
                 .map(GroupRow::getGroupId)
                 .toList();
         OptionalLong settled = groups.isEmpty()

@@ -1,5 +1,6 @@
 package io.holdfast.node.temporary;
 
+import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
 import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.QueueSettings;
@@ -16,13 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * queue until they are stored, and they outlive the queue. Any thread.
  */
 final class DeadLetters {
-    static final int ATTEMPTS_MAX = 5;
-
     private static final int IN_FLIGHT_MAX = 256;
     /** The queues of a node share the memory for letters on their way. */
     private static final long IN_FLIGHT_BYTES_MAX = 2 << 20;
 
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
 
     private final QueueDeclaration queue;
     private final QueueSettings settings;
@@ -63,18 +63,18 @@ final class DeadLetters {
             Letter letter = waiting.remove();
             inFlight.incrementAndGet();
             inFlightBytes.addAndGet(letter.entry.bytes);
-            attempt(letter, 1);
+            attempt(letter, new Attempts(), FIRST_RETRY_NANOS);
         }
     }
 
-    private void attempt(Letter letter, int attempt) {
-        route(letter).whenComplete((result, failure) -> {
-            if (failure != null && attempt < ATTEMPTS_MAX) {
-                long due = node.clock().now() + (FIRST_RETRY_NANOS << (attempt - 1));
-                node.clock().at(due, () -> attempt(letter, attempt + 1));
+    private void attempt(Letter letter, Attempts attempts, long retryNanos) {
+        route(letter, attempts).whenComplete((result, failure) -> {
+            if (failure != null) {
+                long nextNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+                node.clock().at(node.clock().now() + retryNanos, () -> attempt(letter, attempts, nextNanos));
                 return;
             }
-            if (failure != null || result == Result.UNFIT) {
+            if (result == Result.UNFIT) {
                 node.metrics().lostDeadLetters.inc();
             }
             memory.giveBack(letter.entry.bytes);
@@ -84,7 +84,7 @@ final class DeadLetters {
         });
     }
 
-    private CompletableFuture<Result> route(Letter letter) {
+    private CompletableFuture<Result> route(Letter letter, Attempts attempts) {
         try {
             return node.deadLetters()
                     .send(
@@ -93,7 +93,8 @@ final class DeadLetters {
                             letter.exchange,
                             settings.deadLetterRoutingKey(),
                             letter.entry.message,
-                            letter.cause);
+                            letter.cause,
+                            attempts);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -55,7 +55,7 @@ final class ParticipantLeaders implements Participants {
         for (Participant participant : participants) {
             GroupId group = group(participant);
             int leader = state.leader(group);
-            if (state.isDeleted(group)) {
+            if (state.isRemoved(group)) {
                 parts.add(CompletableFuture.completedFuture(List.of(participant)));
             } else if (leader == 0) {
                 parts.add(endAtLeader(end, List.of(participant)));

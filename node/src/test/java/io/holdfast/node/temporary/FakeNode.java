@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.TemporaryLimits;
 import io.holdfast.node.message.DeadLetterRoute;
+import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.TypedValues;
@@ -125,7 +126,13 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
 
     @Override
     public CompletableFuture<Result> send(
-            String namespace, String queue, String exchange, @Nullable String key, Message message, Cause cause) {
+            String namespace,
+            String queue,
+            String exchange,
+            @Nullable String key,
+            Message message,
+            Cause cause,
+            Attempts attempts) {
         if (isFailing) {
             return CompletableFuture.failedFuture(Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "no leader"));
         }

@@ -164,19 +164,19 @@ class MemoryQueueTest {
     }
 
     @Test
-    void shouldRetryDeadLettersAfterTheEndOfTheirQueueAndThenGiveUp() {
+    void shouldRetryDeadLettersAfterTheEndOfTheirQueueUntilTheyAreStored() {
         DeclaredQueue row = node.declare(declaration("work", Map.of("x-dead-letter-exchange", "d", "x-max-length", 0)));
         node.isFailing = true;
-        add(node.open(row), "lost");
+        add(node.open(row), "old");
         node.clock.passMillis(60_000);
         add(node.open(row), "kept");
         node.isFailing = false;
         node.delete(row);
 
-        node.clock.passMillis(1_000);
+        node.clock.passMillis(8_000);
 
-        assertThat(node.deadLetters).containsExactly("kept MAXLEN");
-        assertThat(node.metric("lost.dead.letters")).isEqualTo(1);
+        assertThat(node.deadLetters).containsExactlyInAnyOrder("old MAXLEN", "kept MAXLEN");
+        assertThat(node.metric("lost.dead.letters")).isZero();
         assertThat(node.metric("bytes")).isZero();
     }
 

@@ -102,6 +102,7 @@ public final class DeadLetters {
     /** Removes the oldest dead records, for which the exchange has answered. Returns those that need no more work. */
     List<DeadRecord> routed(QueueDeadRouted answer) {
         Set<Long> kept = Set.copyOf(answer.getKeptNumbersList());
+        Set<Long> deferred = Set.copyOf(answer.getDeferredNumbersList());
         List<DeadRecord> finished = new ArrayList<>();
         while (!pending.isEmpty()) {
             DeadRecord record = pending.firstEntry().getValue();
@@ -113,6 +114,8 @@ public final class DeadLetters {
             routed++;
             if (kept.contains(record.getNumber())) {
                 add(record.toBuilder().clearRoutedAs());
+            } else if (deferred.contains(record.getNumber())) {
+                add(record.toBuilder());
             } else {
                 finished.add(record);
             }
@@ -160,6 +163,10 @@ public final class DeadLetters {
     /** Lowest offset of the records that have not been moved; {@code Long.MAX_VALUE} if there are none. */
     long firstOffset() {
         return pending.values().stream().mapToLong(DeadRecord::getOffset).min().orElse(Long.MAX_VALUE);
+    }
+
+    public boolean hasPendingForTopic() {
+        return !pending.values().stream().allMatch(DeadLetters::isRouted);
     }
 
     public int pendingCount() {

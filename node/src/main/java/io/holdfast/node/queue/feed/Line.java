@@ -139,8 +139,10 @@ final class Line {
         AttendRequest request = building.build();
         isAttending = true;
         calledNanos = serial.nanoTime();
-        feed.leaders
-                .attend(request)
+        // The queue can end with its last consumer, so that consumer's rejections come first.
+        CompletableFuture<Void> settled =
+                request.getConsumerLeft() ? settlements.applied() : CompletableFuture.completedFuture(null);
+        settled.thenCompose(ok -> feed.leaders.attend(request))
                 .whenComplete((response, failure) -> serial.submit(() -> {
                     isAttending = false;
                     if (failure != null) {
