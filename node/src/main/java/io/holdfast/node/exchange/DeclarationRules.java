@@ -2,6 +2,7 @@ package io.holdfast.node.exchange;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.Arguments;
+import io.holdfast.node.message.IgnoredArguments;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.Binding;
@@ -18,7 +19,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which declarations are valid, and which are equivalent, by RabbitMQ's rules. Each check throws a {@link Refusal}. */
+/**
+ * Which declarations are valid, and which are equivalent, by RabbitMQ's rules. Each check throws a {@link Refusal}. Arguments that RabbitMQ
+ * ignores are not stored: an older node would refuse them, and a later version could give them an effect.
+ */
 final class DeclarationRules {
     private static final String RESERVED = "amq.";
     private static final String ALTERNATE = "alternate-exchange";
@@ -51,18 +55,10 @@ final class DeclarationRules {
         Arguments arguments = arguments(exchange);
         arguments.name(ALTERNATE);
         ExchangeType type = exchange.getType();
-        for (Map.Entry<String, TypedValue> argument : exchange.getArgumentsMap().entrySet()) {
-            String name = argument.getKey();
-            if (name.equals(ALTERNATE) || argument.getValue().equals(TypedValues.NULL)) {
-                continue;
-            }
-            if (!name.equals(DELAYED_TYPE)) {
-                throw arguments.invalid(
-                        name, "leave it out: exchanges have only " + ALTERNATE + " and " + DELAYED_TYPE);
-            }
+        if (exchange.getDelayed() && arguments.name(DELAYED_TYPE) != null) {
             ExchangeType named = ExchangeType.forNumber(arguments.choice(DELAYED_TYPE, TYPES) + 1);
-            if (!exchange.getDelayed() || (type != named && type != ExchangeType.EXCHANGE_TYPE_UNSPECIFIED)) {
-                throw arguments.invalid(name, "leave it out, or declare the type x-delayed-message");
+            if (type != named && type != ExchangeType.EXCHANGE_TYPE_UNSPECIFIED) {
+                throw arguments.invalid(DELAYED_TYPE, "leave it out, or name the type of the exchange");
             }
             type = named;
         }
@@ -70,7 +66,16 @@ final class DeclarationRules {
             throw Refusal.invalid("set " + (exchange.getDelayed() ? DELAYED_TYPE : "the type") + " of exchange '"
                     + exchange.getName() + "' to one of " + String.join(", ", TYPES));
         }
-        return exchange.toBuilder().setType(type).build();
+        Exchange.Builder stored = exchange.toBuilder().setType(type).clearPresetArguments();
+        List<String> ignored = arguments.unread();
+        ignored.forEach(name -> IgnoredArguments.log(name, "exchange", exchange.getName()));
+        ignored.forEach(stored::removeArguments);
+        return stored.addAllPresetArguments(without(exchange.getPresetArgumentsList(), ignored))
+                .build();
+    }
+
+    private static List<String> without(List<String> names, List<String> removed) {
+        return names.stream().filter(name -> !removed.contains(name)).toList();
     }
 
     static @Nullable String alternate(Exchange exchange) {
@@ -85,8 +90,14 @@ final class DeclarationRules {
     static QueueDeclaration checked(QueueDeclaration queue) {
         TopologyLimits.checkName("name of the queue", queue.getName());
         TopologyLimits.checkRow(queue, queue.getArgumentsMap());
-        QueueSettings.of(queue);
-        return queue.toBuilder()
+        // Arguments without x- are the client's own notes, and stay.
+        List<String> ignored = QueueSettings.ignored(queue).stream()
+                .filter(name -> name.startsWith("x-"))
+                .toList();
+        QueueDeclaration.Builder stored = queue.toBuilder().clearPresetArguments();
+        ignored.forEach(name -> IgnoredArguments.log(name, "queue", queue.getName()));
+        ignored.forEach(stored::removeArguments);
+        return stored.addAllPresetArguments(without(queue.getPresetArgumentsList(), ignored))
                 .setDurable(queue.getDurable() && !queue.getExclusive())
                 .build();
     }
@@ -193,7 +204,6 @@ final class DeclarationRules {
         settings.put("x-max-priority", text(queue.priorityMax()));
         settings.put("x-single-active-consumer", text(queue.isSingleActiveConsumer()));
         settings.put("x-delivery-limit", text(queue.deliveryLimit()));
-        settings.put("x-consumer-timeout", text(queue.consumerTimeout()));
         return settings;
     }
 

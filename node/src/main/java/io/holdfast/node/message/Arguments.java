@@ -69,13 +69,20 @@ public final class Arguments {
         return index;
     }
 
-    /** Refuses each argument with {@code x-} that no call has asked for. Those without it are the client's own notes. */
-    public void refuseOthers() {
-        for (String name : values.keySet()) {
-            if (name.startsWith("x-") && !known.contains(name) && get(name) != null) {
-                throw invalid(name, "Holdfast does not have this argument; leave it out");
+    /** Refuses each of these arguments. */
+    public void refuse(List<String> names, String advice) {
+        for (String name : names) {
+            if (get(name) != null) {
+                throw invalid(name, advice);
             }
         }
+    }
+
+    /** The names of the arguments that have a value, and that no call has asked for. */
+    public List<String> unread() {
+        return values.keySet().stream()
+                .filter(name -> !known.contains(name) && !TypedValues.NULL.equals(values.get(name)))
+                .toList();
     }
 
     public Refusal invalid(String name, String advice) {

@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the arguments of a declaration mean, for both kinds of queue and all protocols. Null stands for no limit, or no such setting. Two
- * declarations have equivalent arguments if their settings are equal.
+ * What the arguments of a declaration mean, for both kinds of queue and all protocols. Null stands for no limit, or no such setting.
  *
  * @param expires the queue is deleted when it was not used for so long
  * @param deadLetterExchange empty for the default exchange
@@ -33,6 +32,8 @@ public record QueueSettings(
     public static final long MILLIS_MAX = 315_360_000_000L;
 
     private static final int PRIORITY_MAX = 255;
+    private static final List<String> OF_STREAMS =
+            List.of("x-max-age", "x-stream-max-segment-size-bytes", "x-initial-cluster-size");
 
     /** What a queue does with a new message when it is full. */
     public enum Overflow {
@@ -43,7 +44,25 @@ public record QueueSettings(
 
     /** @throws Refusal if an argument is invalid, or asks for something that queues do not do */
     public static QueueSettings of(QueueDeclaration declaration) {
-        Arguments arguments = new Arguments("queue '" + declaration.getName() + "'", declaration.getArgumentsMap());
+        return read(declaration, arguments(declaration));
+    }
+
+    /**
+     * The arguments that mean nothing to a queue.
+     *
+     * @throws Refusal like {@link #of}
+     */
+    public static List<String> ignored(QueueDeclaration declaration) {
+        Arguments arguments = arguments(declaration);
+        read(declaration, arguments);
+        return arguments.unread();
+    }
+
+    static Arguments arguments(QueueDeclaration declaration) {
+        return new Arguments("queue '" + declaration.getName() + "'", declaration.getArgumentsMap());
+    }
+
+    private static QueueSettings read(QueueDeclaration declaration, Arguments arguments) {
         boolean isQuorum = arguments.choice("x-queue-type", List.of("classic", "quorum")) == 1;
         if (isQuorum && (!declaration.getDurable() || declaration.getExclusive() || declaration.getAutoDelete())) {
             throw arguments.invalid("x-queue-type", "a quorum queue is durable, and neither exclusive nor auto-delete");
@@ -70,7 +89,7 @@ public record QueueSettings(
                 deliveryLimit == null || deliveryLimit < 0 ? null : deliveryLimit,
                 millis(arguments, "x-consumer-timeout", 1));
         checkHints(arguments);
-        arguments.refuseOthers();
+        arguments.refuse(OF_STREAMS, "leave it out, or use a topic: only streams have this argument");
         return settings;
     }
 
@@ -102,7 +121,6 @@ public record QueueSettings(
         arguments.choice("x-queue-master-locator", locators);
         arguments.choice("x-queue-leader-locator", locators);
         arguments.choice("x-dead-letter-strategy", List.of("at-most-once", "at-least-once"));
-        arguments.choice("x-ha-policy", List.of("all"));
         for (String name : List.of(
                 "x-quorum-initial-group-size",
                 "x-quorum-target-group-size",

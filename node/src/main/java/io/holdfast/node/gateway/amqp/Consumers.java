@@ -7,6 +7,7 @@ import io.holdfast.node.message.Arguments;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.IgnoredArguments;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import java.util.HashMap;
@@ -78,8 +79,8 @@ final class Consumers {
     private static int priority(String queue, Fields.Consume consume) {
         Arguments arguments = new Arguments("a consumer of queue '" + queue + "'", consume.arguments());
         Long priority = arguments.integer("x-priority", Integer.MIN_VALUE, Integer.MAX_VALUE);
-        arguments.flag("x-cancel-on-ha-failover"); // it concerns mirrored queues, which do not exist
-        arguments.refuseOthers();
+        arguments.refuse(ConsumerTerms.OF_STREAMS, ConsumerTerms.INSTEAD_OF_STREAMS);
+        arguments.unread().forEach(name -> IgnoredArguments.log(name, "a consumer of queue", queue));
         return priority == null ? 0 : priority.intValue();
     }
 

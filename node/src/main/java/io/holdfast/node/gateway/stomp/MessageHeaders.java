@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import io.holdfast.node.message.IgnoredArguments;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
@@ -64,7 +65,7 @@ final class MessageHeaders {
             if (property != null) {
                 set(properties, property, send, value);
             } else if (!OF_SEND.contains(name)) {
-                headers.put(checked(name), TypedValues.of(value));
+                headers.put(checked(name, destination), TypedValues.of(value));
             }
         });
         return new Message(destination.exchange(), destination.key(), properties.build(), headers, send.body());
@@ -97,12 +98,12 @@ final class MessageHeaders {
         }
     }
 
-    private static String checked(String name) {
+    private static String checked(String name, Destination destination) {
         if (name.equals("message-id")) {
             throw StompError.of("Invalid header", "'message-id' is not allowed on 'SEND'. Use 'amqp-message-id'.");
         }
         if (name.startsWith("AMQ_SCHEDULED_")) {
-            throw StompError.invalidHeader(name, "send to an exchange of the type x-delayed-message, with 'x-delay'");
+            IgnoredArguments.log(name, "a message to", destination.text());
         }
         if (Utf8.encodedLength(name) > SHORT_BYTES_MAX) {
             throw StompError.invalidHeader(name, "its name may have " + SHORT_BYTES_MAX + " bytes");

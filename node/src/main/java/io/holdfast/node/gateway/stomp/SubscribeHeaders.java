@@ -2,8 +2,8 @@ package io.holdfast.node.gateway.stomp;
 
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
+import io.holdfast.node.message.IgnoredArguments;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -13,15 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param id null if the client has given none, as version 1.0 allows
  */
 record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mode, ConsumerTerms terms) {
-    /** Each of them would change which messages the client gets. */
-    private static final Map<String, String> UNSUPPORTED = Map.of(
-            "selector", "bind a queue to a topic exchange or a headers exchange instead",
-            "browser", "read the queue's topic instead",
-            "activemq.noLocal", "mark the client's own messages with a header instead",
-            "activemq.retroactive", "use a durable subscription instead",
-            "activemq.exclusive", "declare the queue with x-single-active-consumer:true instead",
-            "x-stream-offset", "read the queue's topic instead",
-            "x-stream-filter", "read the queue's topic instead");
+    /** ActiveMQ obeys them, and RabbitMQ does not. */
+    private static final List<String> IGNORED =
+            List.of("selector", "browser", "activemq.noLocal", "activemq.retroactive", "activemq.exclusive");
 
     private static final int ID_CHARACTERS_MAX = 1_024;
 
@@ -35,12 +29,14 @@ record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mo
     /** @throws StompError if a header is invalid */
     static SubscribeHeaders of(Frame frame) {
         Destination destination = Destination.of(frame);
-        UNSUPPORTED.forEach((name, advice) -> {
-            String value = frame.text(name);
-            if (value != null && !value.isBlank() && !value.equalsIgnoreCase("false")) {
-                throw StompError.invalidHeader(name, "Holdfast does not have it; " + advice);
+        for (String name : ConsumerTerms.OF_STREAMS) {
+            if (isSet(frame, name)) {
+                throw StompError.invalidHeader(name, ConsumerTerms.INSTEAD_OF_STREAMS);
             }
-        });
+        }
+        IGNORED.stream()
+                .filter(name -> isSet(frame, name))
+                .forEach(name -> IgnoredArguments.log(name, "a subscription to", destination.text()));
         String id = frame.text("id");
         if (id != null && id.startsWith(Destination.Kind.TEMP_QUEUE.prefix)) {
             throw StompError.of("Invalid id", "SUBSCRIBE 'id' may not start with /temp-queue/");
@@ -55,6 +51,11 @@ record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mo
         int priority = number(frame, "x-priority", "activemq.priority", Integer.MIN_VALUE);
         String name = id == null ? destination.text() : id;
         return new SubscribeHeaders(id, destination, mode, new ConsumerTerms(name, false, priority, credits));
+    }
+
+    private static boolean isSet(Frame frame, String name) {
+        String value = frame.text(name);
+        return value != null && !value.isBlank() && !value.equalsIgnoreCase("false");
     }
 
     /** For the subscription that the header {@code reply-to} makes. */

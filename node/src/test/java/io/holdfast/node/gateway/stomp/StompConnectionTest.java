@@ -356,14 +356,24 @@ class StompConnectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"selector:a > 1", "browser:true", "ack:sometimes", "prefetch-count:-1", "x-expires:soon", "durable:yes"
-    })
+    @CsvSource({"x-stream-offset:first", "ack:sometimes", "prefetch-count:-1", "x-expires:soon", "durable:yes"})
     void shouldRefuseASubscriptionThatItCannotServeAsAsked(String header) {
         connect();
 
         assertThat(say("SUBSCRIBE|id:s|destination:/topic/a|" + header + "||^"))
                 .startsWith("ERROR|message:Invalid header|");
         assertThat(broker.calls).isEmpty();
+    }
+
+    @Test
+    void shouldAcceptTheHeadersOfActiveMqThatRabbitMqIgnores() {
+        connect();
+
+        assertThat(
+                        say(
+                                "SEND|destination:/topic/a|AMQ_SCHEDULED_DELAY:5||^SUBSCRIBE|id:s|destination:/topic/a|selector:a > 1|activemq.noLocal:true||^"))
+                .isEmpty();
+        assertThat(broker.calls).hasSize(2);
     }
 
     @Test
