@@ -34,7 +34,7 @@ const SETTINGS = [
   { field: 'inFlightMax', option: 'in-flight-max', label: 'Most leases in a partition' },
   { field: 'memberInFlightMax', option: 'member-in-flight-max', label: 'Of one worker (0: no limit)' },
   { field: 'order', option: 'order', label: 'Order', choices: choices('UNORDERED', 'KEYED', 'KEYED_SKIP_FAILED', 'KEYED_PARK_FAILED', 'EXCLUSIVE') },
-  { field: 'priority', option: 'priority', label: 'Priorities', choices: choices('IGNORED', 'STRICT', 'WEIGHTED') },
+  { field: 'priority', option: 'priority', label: 'Priorities', choices: choices('IGNORED', 'STRICT', 'WEIGHTED', 'QUORUM') },
   { field: 'priorityMax', option: 'priority-max', label: 'Highest priority (0: 9)' },
   { field: 'ttl', option: 'ttl', label: 'Time to live', isDuration: true, isOptional: true },
   { field: 'expireEagerly', option: 'expire-eagerly', label: 'Without it, records expire', choices: { false: 'when a worker asks', true: 'on time' } },

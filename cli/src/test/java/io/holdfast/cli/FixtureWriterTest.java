@@ -53,6 +53,9 @@ class FixtureWriterTest {
             try (HoldfastClient client = HoldfastClient.connect(node.address())) {
                 StoredLargeEntries.write(client);
                 int level = client.cluster().describe().featureLevel();
+                if (level >= 3) {
+                    new StoredQuorumQueue(client).write();
+                }
                 node.kill();
                 if (level >= 2) {
                     zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "shared-large.zip"));

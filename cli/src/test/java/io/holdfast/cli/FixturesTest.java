@@ -102,6 +102,25 @@ class FixturesTest {
             assertThat(StoredState.values(client, StoredLargeEntries.TOPIC))
                     .containsExactlyElementsOf(Stream.concat(StoredLargeEntries.VALUES.stream(), Stream.of("new"))
                             .toList());
+            if (level >= 3) {
+                new StoredQuorumQueue(client).assertKept();
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepTheRulesOfAnOlderQuorumQueueAndRaiseItsMessageSizeWithTheLevel() throws Exception {
+        try (Node node = OneNode.start(unzip(2, "shared-large"), host, "partitions.engine=shared");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredQuorumQueue queue = new StoredQuorumQueue(client);
+            queue.declare();
+            assertThatThrownBy(queue::publish).hasMessageContaining("limits.record-size");
+
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
+
+            queue.write();
+            queue.assertMessageArrives();
+            assertThat(queue.config().unlimitedFailures()).isTrue();
         }
     }
 

@@ -6,5 +6,7 @@ public enum QueuePriority {
     /** No record is leased while there is one with a higher priority. */
     STRICT,
     /** Of each priority, twice as many records are leased as of the next lower one. */
-    WEIGHTED
+    WEIGHTED,
+    /** As a quorum queue of RabbitMQ 4, among all records: after two with a priority above 4, the oldest follows. Needs feature level 3. */
+    QUORUM
 }

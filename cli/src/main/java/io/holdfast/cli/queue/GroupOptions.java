@@ -26,7 +26,8 @@ final class GroupOptions {
     enum Priority {
         ignored,
         strict,
-        weighted
+        weighted,
+        quorum
     }
 
     @Option(
@@ -140,6 +141,7 @@ final class GroupOptions {
             description = {
                 "strict: records with the highest priority come first.",
                 "weighted: of each priority, twice as many records are delivered as of the next lower one.",
+                "quorum: after two records with a priority above 4, wherever they are, the oldest record follows.",
                 "ignored: the priority does not matter.",
                 "The group compares the first 20,000 deliverable records of a partition. Not for keyed orders. Default: ignored."
             })

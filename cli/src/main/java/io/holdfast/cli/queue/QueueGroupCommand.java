@@ -89,6 +89,7 @@ public abstract class QueueGroupCommand {
                 + switch (config.priority()) {
                     case STRICT -> ", highest priority first";
                     case WEIGHTED -> ", weighted by priority";
+                    case QUORUM -> ", priorities as in a quorum queue";
                     default -> "";
                 }
                 + ", lease "

@@ -133,6 +133,7 @@ public final class QueueGroupMessages {
         return switch (priority) {
             case QUEUE_PRIORITY_STRICT -> QueuePriority.STRICT;
             case QUEUE_PRIORITY_WEIGHTED -> QueuePriority.WEIGHTED;
+            case QUEUE_PRIORITY_QUORUM -> QueuePriority.QUORUM;
             default -> QueuePriority.IGNORED;
         };
     }

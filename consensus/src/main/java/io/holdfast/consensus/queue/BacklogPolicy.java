@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import com.google.protobuf.util.Durations;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOverflow;
+import io.holdfast.v1.QueuePriority;
 
 /**
  * What a group does with its backlog: the records that wait for a member or for their retry. Immutable.
@@ -15,6 +16,7 @@ import io.holdfast.v1.QueueOverflow;
  * @param keepsDropped whether records that expire or overflow become dead letters
  * @param routesDead whether dead letters go to an exchange
  * @param priorityMax highest priority of a group that compares all its records; otherwise 0
+ * @param hasQuorumOrder see {@link QuorumOrder}
  */
 public record BacklogPolicy(
         long ttlMs,
@@ -24,7 +26,8 @@ public record BacklogPolicy(
         boolean refusesNew,
         boolean keepsDropped,
         boolean routesDead,
-        int priorityMax) {
+        int priorityMax,
+        boolean hasQuorumOrder) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     public static BacklogPolicy of(QueueConfig config) {
@@ -36,12 +39,17 @@ public record BacklogPolicy(
                 config.getOverflow() == QueueOverflow.QUEUE_OVERFLOW_REFUSE_NEW,
                 config.getDeadLetterDropped(),
                 config.hasDeadLetterExchange(),
-                config.getPriorityMax());
+                config.getPriorityMax(),
+                config.getPriority() == QueuePriority.QUEUE_PRIORITY_QUORUM);
     }
 
     /** Whether the group needs a {@link Sweep} from time to time. */
     public boolean isSwept() {
-        return expiresEagerly || isLimited() || priorityMax > 0;
+        return expiresEagerly || isLimited() || indexesPriorities();
+    }
+
+    boolean indexesPriorities() {
+        return priorityMax > 0 || hasQuorumOrder;
     }
 
     /** Whether a late sweep would be noticed. Otherwise it only frees the disk, since each question about the group sweeps first. */

@@ -97,6 +97,9 @@ final class Dispatcher {
      */
     @Nullable
     RecordSelector look(long groupId, QueuePolicy policy, int max, long nowMs, long endOfLog) {
+        if (policy.backlog().hasQuorumOrder()) {
+            return lookInQuorumOrder(groupId, policy, max + SPARE_RECORDS, nowMs, endOfLog);
+        }
         if (policy.backlog().priorityMax() > 0) {
             List<StatusRange> best = sweeps.of(groupId, policy).priorities().best(max + SPARE_RECORDS, nowMs, endOfLog);
             return best.isEmpty() // the index may not have come to the ready records yet
@@ -122,11 +125,22 @@ final class Dispatcher {
         });
     }
 
+    private @Nullable RecordSelector lookInQuorumOrder(
+            long groupId, QueuePolicy policy, int max, long nowMs, long endOfLog) {
+        Sweep sweep = sweeps.of(groupId, policy);
+        List<StatusRange> high = sweep.priorities().best(max, nowMs, endOfLog);
+        Matches all = selective.matches(groupId, policy);
+        return select(groupId, policy, all, state -> {
+            Candidates byOffset = Candidates.look(state, false, null, RetryRound.NEW, max, nowMs, endOfLog, all);
+            return sweep.quorumOrder().arrange(high, byOffset, max);
+        });
+    }
+
     /** Priorities and the order of a whole partition come first. */
     private boolean hasRounds(long groupId, QueuePolicy policy) {
         return !policy.isExclusive()
                 && !policy.isPrioritized()
-                && policy.backlog().priorityMax() == 0
+                && !policy.backlog().indexesPriorities()
                 && policies.retriesInRounds(groupId);
     }
 
@@ -160,6 +174,9 @@ final class Dispatcher {
         }
         if (policy.backlog().isSwept() && !chosen.isEmpty()) {
             sweeps.of(acquire.groupId(), policy).served();
+        }
+        if (policy.backlog().hasQuorumOrder()) {
+            sweeps.of(acquire.groupId(), policy).quorumOrder().served(chosen);
         }
         return chosen;
     }

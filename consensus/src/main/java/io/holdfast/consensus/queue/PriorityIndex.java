@@ -31,6 +31,9 @@ final class PriorityIndex {
 
     private final QueuePartition partition;
     private final long groupId;
+    /** Records with a lower priority are left out. */
+    private final int priorityMin;
+
     private final int priorityMax;
     private final RecordScan scan;
     private final NavigableMap<Block, BitSet> blocks =
@@ -38,10 +41,11 @@ final class PriorityIndex {
 
     private record Block(int priority, long from) {}
 
-    PriorityIndex(QueuePartition partition, RecordCache.View records, long groupId, int priorityMax) {
+    PriorityIndex(QueuePartition partition, RecordCache.View records, long groupId, BacklogPolicy policy) {
         this.partition = partition;
         this.groupId = groupId;
-        this.priorityMax = priorityMax;
+        priorityMin = policy.hasQuorumOrder() ? QuorumOrder.HIGH : 0;
+        priorityMax = policy.hasQuorumOrder() ? QuorumOrder.HIGH : policy.priorityMax();
         scan = new RecordScan(records);
     }
 
@@ -56,6 +60,9 @@ final class PriorityIndex {
     /** An offset without a record comes first, so that the group settles it. */
     private boolean add(long offset, RecordCache.@Nullable Found found) {
         int priority = found == null ? priorityMax : Math.min(priorityMax, priority(found.record()));
+        if (priority < priorityMin) {
+            return true;
+        }
         int place = (int) (offset % BLOCK_RECORDS);
         blocks.computeIfAbsent(new Block(priority, offset - place), block -> new BitSet())
                 .set(place);

@@ -36,6 +36,7 @@ final class Sweep {
 
     private final Deadlines deadlines;
     private final PriorityIndex priorities;
+    private final QuorumOrder quorumOrder = new QuorumOrder();
     private final ValueBytes sizes;
 
     /** Raft index of the last entry that a round has seen. */
@@ -69,7 +70,7 @@ final class Sweep {
         this.deletedMs = deletedMs;
         rules = policy.backlog();
         deadlines = new Deadlines(records, rules.ttlMs());
-        priorities = new PriorityIndex(partition, records, groupId, rules.priorityMax());
+        priorities = new PriorityIndex(partition, records, groupId, rules);
         sizes = new ValueBytes(records);
     }
 
@@ -81,6 +82,10 @@ final class Sweep {
 
     PriorityIndex priorities() {
         return priorities;
+    }
+
+    QuorumOrder quorumOrder() {
+        return quorumOrder;
     }
 
     /** When a record becomes a dead letter by expiring, or {@link TimeToLive#NEVER}. */
@@ -182,7 +187,7 @@ final class Sweep {
             // An open transaction can hide records that were due.
             return end > endOfLog ? DONE : step(new TimeToLive(rules, deletedMs, TimeToLive.NEVER), end, List.of());
         }
-        if (rules.priorityMax() > 0 && priorities.read(ask(QueueState::floor), endOfLog)) {
+        if (rules.indexesPriorities() && priorities.read(ask(QueueState::floor), endOfLog)) {
             dueMs = 0;
         }
         return step(coordinator.demand().timeToLive(groupId, rules), endOfLog, List.of());

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeoutException;
  * Refusal}. Any thread; no method blocks.
  */
 final class QueueChanges {
-    private static final String GENERATED = "amq.gen-";
+    static final String GENERATED = "amq.gen-";
     private static final int GENERATED_BYTES = 12;
     private static final int DECLARE_ATTEMPTS = 3;
     /** For counts that a request can do without. */

@@ -5,6 +5,7 @@ import static io.holdfast.v1.Action.ACTION_CREATE;
 import static io.holdfast.v1.Action.ACTION_DELETE;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.CreateQueueCommand;
 import io.holdfast.internal.v1.CreateTopicCommand;
@@ -12,6 +13,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.QueueSettings;
+import io.holdfast.node.message.QuorumQueues;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.queue.QueueConfigs;
 import io.holdfast.node.request.ExchangeAccess;
@@ -30,6 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Decides what one declaration of a queue has to do. See {@link TopologyChanges}. Immutable. */
 final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
@@ -67,7 +70,7 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
                     QueueRemoval.command(image, List.of(existing)).build());
         }
         if (existing != null) {
-            DeclarationRules.checkEquivalent(hosts.usable(existing, connection).getDeclaration(), declaration);
+            checkEquivalent(image, hosts.usable(existing, connection));
             return new Step.Done<>(existing);
         }
         DeclaredQueue group = Lookups.group(image, declaration.getNamespace(), declaration.getName());
@@ -85,6 +88,16 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
                                 .setCreateQueue(command)
                                 .build(),
                         reply -> reply.getQueue());
+    }
+
+    private void checkEquivalent(MetadataImage image, DeclaredQueue existing) {
+        GroupRow group = image.groups().get(existing.getLogged().getGroupId());
+        if (group != null && QuorumQueues.holdFor(group.getConfig())) {
+            DeclarationRules.checkEquivalent(
+                    QuorumQueues.withDefaults(existing.getDeclaration()), QuorumQueues.withDefaults(declaration));
+        } else {
+            DeclarationRules.checkEquivalent(existing.getDeclaration(), declaration);
+        }
     }
 
     private List<Need> needs() {
@@ -111,8 +124,8 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
 
     private CreateQueueCommand logged(MetadataImage image) {
         TopologyLimits.checkRoomForLogged(image);
-        QueueConfigs configs = QueueConfigs.of(declaration.getNamespace(), declaration.getName(), settings);
         String name = DeclaredNames.topic(declaration.getNamespace(), declaration.getName());
+        QueueConfigs configs = configs(image, image.groups().get(name, DeclaredNames.GROUP));
         TopicRow topic = image.topic(name);
         LoggedPlace.Builder place = LoggedPlace.newBuilder()
                 .setTopic(name)
@@ -136,6 +149,20 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
         return command.setQueue(
                         DeclaredQueue.newBuilder().setDeclaration(declaration).setLogged(place))
                 .build();
+    }
+
+    /** @param group null for a new one. One that exists, as in a restore, keeps its rules */
+    private QueueConfigs configs(MetadataImage image, @Nullable GroupRow group) {
+        boolean hasQuorumRules = settings.isQuorum()
+                && (group == null ? image.supports(FeatureLevel.THIRD) : QuorumQueues.holdFor(group.getConfig()));
+        if (!hasQuorumRules) {
+            return QueueConfigs.of(declaration.getNamespace(), declaration.getName(), settings);
+        }
+        if (declaration.getName().startsWith(QueueChanges.GENERATED)) {
+            throw Refusal.invalid("give the queue a name: the node chooses none for a quorum queue");
+        }
+        QuorumQueues.check(declaration);
+        return QueueConfigs.ofQuorum(declaration);
     }
 
     private CreateTopicCommand newTopic(MetadataImage image, String name) {

@@ -77,6 +77,10 @@ final class BacklogConfigs {
 
     private static void completePriority(QueueConfig.Builder config) {
         int max = config.getPriorityMax();
+        if (config.getPriority() == QueuePriority.QUEUE_PRIORITY_QUORUM && (max != 0 || isSelective(config))) {
+            throw Refusal.invalid("choose either quorum priorities or "
+                    + (max == 0 ? selection(config) : "priority_max") + ": they exclude each other");
+        }
         if (max == 0) {
             return;
         }

@@ -3,10 +3,13 @@ package io.holdfast.node.queue;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.QueueSettings;
+import io.holdfast.node.message.QuorumQueues;
 import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueueOverflow;
+import io.holdfast.v1.QueuePriority;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
 import java.time.Duration;
@@ -51,6 +54,17 @@ public record QueueConfigs(TopicConfig topic, QueueConfig group) {
             }
         }
         return new QueueConfigs(TOPIC, GroupConfigs.complete(group.build()));
+    }
+
+    /** For a queue with the rules of {@link QuorumQueues}. */
+    public static QueueConfigs ofQuorum(QueueDeclaration queue) {
+        QueueConfigs plain =
+                of(queue.getNamespace(), queue.getName(), QueueSettings.of(QuorumQueues.withDefaults(queue)));
+        return new QueueConfigs(
+                plain.topic,
+                plain.group.toBuilder()
+                        .setPriority(QueuePriority.QUEUE_PRIORITY_QUORUM)
+                        .build());
     }
 
     /** The publisher's side sends refused messages to the dead-letter exchange, because they never reach the group. */

@@ -127,13 +127,17 @@ class DeclarationRulesTest {
     }
 
     @Test
-    void shouldRefuseArgumentsOfExchangesThatWouldHaveNoEffect() {
+    void shouldNotStoreArgumentsThatHaveNoEffect() {
         for (String name : new String[] {"x-delayed-type", "alternate_exchange", "x-hash-on"}) {
-            assertThatThrownBy(() -> DeclarationRules.checked(exchange()
-                            .putArguments(name, TypedValues.of("topic"))
+            assertThat(DeclarationRules.checked(exchange()
+                            .putArguments(name, TypedValues.of("fanout"))
                             .build()))
-                    .hasMessageContaining("invalid arg '" + name + "'");
+                    .isEqualTo(exchange().build());
         }
+        assertThat(DeclarationRules.checked(queue().putArguments("x-retries", TypedValues.of(3))
+                        .addPresetArguments("x-retries")
+                        .build()))
+                .isEqualTo(queue().build());
     }
 
     @Test

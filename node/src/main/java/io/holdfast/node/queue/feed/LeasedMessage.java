@@ -8,6 +8,7 @@ import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageRecords;
+import io.holdfast.node.message.QuorumQueues;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.TransactionRef;
@@ -49,7 +50,8 @@ public final class LeasedMessage implements HeldMessage {
     @Override
     public synchronized Message message() {
         if (record != null) {
-            message = MessageRecords.toMessage(record, queue.name());
+            Message stored = MessageRecords.toMessage(record, queue.name());
+            message = queue.showsDeliveryCount() ? QuorumQueues.withDeliveryCount(stored, delivered) : stored;
             record = null;
         }
         Message read = message;

@@ -17,6 +17,7 @@ import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.QueueReader;
+import io.holdfast.node.message.QuorumQueues;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
@@ -173,8 +174,11 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     }
 
     private QueueName name(DeclaredQueue queue) {
+        GroupRow group = group(queue);
         return new QueueName(
-                queue.getDeclaration().getName(), state.image().namespaces().queueOf(group(queue)) != null);
+                queue.getDeclaration().getName(),
+                state.image().namespaces().queueOf(group) != null,
+                QuorumQueues.holdFor(group.getConfig()));
     }
 
     private GroupRow group(DeclaredQueue queue) {

@@ -275,7 +275,7 @@ class FeedTest {
                 case 3 -> faulty.changeTerm();
                 case 4 -> some.settleAll(Verdict.REQUEUE);
                 case 5 ->
-                    tested.get(new QueueName("q", true))
+                    tested.get(new QueueName("q", true, false))
                             .thenAccept(
                                     got -> got.ifPresent(one -> one.message().settle(Verdict.ACCEPT)));
                 case 6, 7, 8 -> faulty.append(1 + random.nextInt(4));

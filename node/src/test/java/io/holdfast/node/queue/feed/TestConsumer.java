@@ -26,7 +26,7 @@ final class TestConsumer implements MessageReceiver {
     }
 
     TestConsumer(Feed feed, ConsumerTerms terms) {
-        running = feed.consume(new QueueName("q", true), terms, this);
+        running = feed.consume(new QueueName("q", true, false), terms, this);
     }
 
     @Override
