@@ -306,6 +306,30 @@ class MqttDeliveryIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSendWhatWaitsForASubscriptionThatIsLoweredToQos0(boolean reconnects) throws IOException {
+        String name = "lowered-" + reconnects;
+        try (Device publisher = connect(1, name + "-publisher", 0, 10);
+                Device first = connect(1, name, KEPT, 1)) {
+            first.subscribe(name, 1);
+            publisher.publish(1, name + "=1", name + "=2");
+            first.subscribe(name, 0);
+            if (reconnects) {
+                first.close();
+            }
+            try (Device reader = reconnects ? resume(1, name, 1) : first) {
+                publisher.publish(1, name + "=3");
+
+                assertThat(reader.take(1)).containsExactly(name + "=1");
+                Received waiting = reader.next();
+                assertThat(waiting).returns(name + "=2", Received::text).returns(1, Received::qos);
+                reader.acknowledge(waiting);
+                assertThat(reader.next()).returns(name + "=3", Received::text).returns(0, Received::qos);
+            }
+        }
+    }
+
     private static void list(String topic, String... subjects) {
         client.topics().update(topic, config -> config.subjects(subjects));
         awaitMetadata(topic);

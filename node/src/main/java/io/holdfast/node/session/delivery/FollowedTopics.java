@@ -61,8 +61,10 @@ final class FollowedTopics {
         return homes.byName(filter.toString()) == null
                 && homes.overlapping(filter).stream()
                         .allMatch(home -> claimed.containsKey(home.topic().getTopicId()))
-                && homes.former().overlapping(filter).stream()
-                        .allMatch(former -> claimed.containsKey(former.topicId()));
+                && homes.former().overlapping(filter).stream().allMatch(former -> {
+                    HomeAccess.Claims claims = claimed.get(former.topicId());
+                    return claims != null && claims.endedMs().containsKey(former.filter());
+                });
     }
 
     /** The owner has removed a filter from the collection. A later update drops the homes that no other filter has. */

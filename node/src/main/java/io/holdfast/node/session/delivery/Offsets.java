@@ -28,6 +28,11 @@ final class Offsets {
                         .toList();
     }
 
+    static boolean isBefore(LoggedMessage message, Map<Long, List<Long>> offsets) {
+        List<Long> ofTopic = offsets.getOrDefault(message.topicId(), List.of());
+        return message.partition() < ofTopic.size() && message.offset() < ofTopic.get(message.partition());
+    }
+
     /** @param position null if it is unknown */
     static boolean isBehind(@Nullable List<Long> position, List<Long> goal) {
         return position == null

@@ -101,6 +101,7 @@ public final class SessionDelivery {
         for (StoredSubscription stored : subscriptions.getSubscriptionsList()) {
             Subscribed subscribed = Subscribed.of(stored);
             subscribed.page = page;
+            subscribed.lowered = LoweredQos.of(stored, positions);
             subscribed.reached(positions);
             try {
                 add(subscribed, false);
@@ -177,9 +178,9 @@ public final class SessionDelivery {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
     }
 
-    /** Where the subscription begins in the logs. */
+    /** Where the subscription begins in the logs, or where its QoS changes. */
     private CompletableFuture<Map<Long, List<Long>>> ends(Subscription options) {
-        if (options.group() == null && !Subscribed.readsLogs(options)) {
+        if (options.group() == null && !Subscribed.readsLogs(options) && !readsLogs(table.get(options.name()))) {
             return CompletableFuture.completedFuture(Map.of());
         }
         FollowedTopics topics = new FollowedTopics(
@@ -245,7 +246,7 @@ public final class SessionDelivery {
     }
 
     private static boolean readsLogs(@Nullable Subscribed subscribed) {
-        return subscribed != null && Subscribed.readsLogs(subscribed.options);
+        return subscribed != null && subscribed.readsLogs();
     }
 
     /** @param starts gets the offsets at which the subscription begins to read logs */
@@ -261,8 +262,9 @@ public final class SessionDelivery {
             subscribed.starts = ends;
             ends.forEach(starts::putIfAbsent);
             supplies.log.subscribe(subscribed);
-        } else if (!Subscribed.readsLogs(options) && readsLogs(known)) {
-            supplies.log.unsubscribe(subscribed);
+        } else if (!Subscribed.readsLogs(options) && Subscribed.readsLogs(subscribed.options)) {
+            subscribed.lowered = new LoweredQos(
+                    subscribed.options.qos(), ends, resources.image().supports(FeatureLevel.THIRD));
         }
         table.pages.changed(subscribed.page);
         subscribed.options = options;

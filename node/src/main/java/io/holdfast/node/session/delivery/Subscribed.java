@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** One subscription of a session. Only the thread of the session changes it; publishers' threads read its volatile fields. */
 final class Subscribed {
@@ -31,6 +32,7 @@ final class Subscribed {
 
     long sinceMs;
     volatile Subscription options;
+    volatile @Nullable LoweredQos lowered;
 
     /** Whether it gets live messages. Set after its logs are followed: until then, a stored message would arrive in both ways. */
     volatile boolean isActive;
@@ -66,8 +68,12 @@ final class Subscribed {
     }
 
     StoredSubscription toStored() {
-        return toStored(options).toBuilder()
-                .setSinceMs(sinceMs)
+        StoredSubscription.Builder stored = toStored(options).toBuilder();
+        LoweredQos owed = lowered;
+        if (owed != null) {
+            owed.addTo(stored);
+        }
+        return stored.setSinceMs(sinceMs)
                 .setScan(page == 0 ? 0 : scan)
                 .addAllStarts(Offsets.toStored(starts))
                 .build();
@@ -98,6 +104,15 @@ final class Subscribed {
         return options.group() == null && options.qos() != Qos.AT_MOST_ONCE;
     }
 
+    boolean readsLogs() {
+        return readsLogs(options) || lowered != null;
+    }
+
+    Qos qosOf(LoggedMessage message) {
+        LoweredQos owed = lowered;
+        return owed != null && Offsets.isBefore(message, owed.ends()) ? owed.former() : options.qos();
+    }
+
     /** See {@link PathFilter#hides}. */
     boolean hides(Subject subject) {
         return PathFilter.hides(options.filters().get(0), subject);
@@ -109,10 +124,7 @@ final class Subscribed {
 
     /** Whether the record is older than the subscription. */
     boolean beginsAfter(LoggedMessage message) {
-        List<Long> offsets = starts.get(message.topicId());
-        return offsets != null
-                && message.partition() < offsets.size()
-                && message.offset() < offsets.get(message.partition());
+        return Offsets.isBefore(message, starts);
     }
 
     /** Forgets the starts that the session has reached. */

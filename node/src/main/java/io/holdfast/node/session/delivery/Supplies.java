@@ -6,6 +6,7 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.delivery.Flights.Flight;
 import io.holdfast.v1.Action;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,7 @@ final class Supplies {
     private @Nullable Outgoing pollLog() {
         for (LoggedMessage next = log.poll(); next != null; next = log.poll()) {
             Match match = match(next);
-            if (match != null && match.qos() != Qos.AT_MOST_ONCE) {
+            if (match != null) {
                 return Outgoing.of(
                         next.message(), match, new Outgoing.InLog(next.topicId(), next.partition(), next.offset()));
             }
@@ -61,11 +62,21 @@ final class Supplies {
         return null;
     }
 
+    /** Null if the message is not for the session, or has come live. */
     private @Nullable Match match(LoggedMessage logged) {
-        return Match.of(table.matching(
+        List<Subscribed> all = table.matching(
                 logged.message().subject(),
                 (one, filter) ->
-                        !one.beginsAfter(logged) && !(one.options.noLocal() && client.hasPublished(logged.message()))));
+                        !one.beginsAfter(logged) && !(one.options.noLocal() && client.hasPublished(logged.message())));
+        Match match = Match.of(all);
+        if (match == null || all.stream().noneMatch(Subscribed::readsLogs)) {
+            return null;
+        }
+        Qos highest = all.stream()
+                .map(one -> one.qosOf(logged))
+                .max(Comparator.comparingInt(Qos::level))
+                .orElseThrow();
+        return new Match(highest, match.retainAsPublished(), match.ids());
     }
 
     /** See {@link Outflow.Session#find}. A delivery that has begun outlives its subscription, but not the permission. */

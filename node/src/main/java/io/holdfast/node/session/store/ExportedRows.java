@@ -82,7 +82,10 @@ final class ExportedRows {
         return Range.closed(1L, SessionTimes.NEVER_SECONDS).contains(row.getExpirySeconds())
                 && isTime(row.getConnectMs())
                 && subscriptions.stream()
-                        .allMatch(one -> one.getFiltersCount() > 0 && isQos(one.getQos()) && isTime(one.getSinceMs()))
+                        .allMatch(one -> one.getFiltersCount() > 0
+                                && isQos(one.getQos())
+                                && isQos(one.getFormerQos())
+                                && isTime(one.getSinceMs()))
                 && SessionParts.progress(row).getFlightsList().stream()
                         .allMatch(flight -> isQos(flight.getQos())
                                 && Range.closed(1, 0xFFFF).contains(flight.getPacketId()));
@@ -137,7 +140,8 @@ final class ExportedRows {
         StoredSubscriptions.Builder subscriptions = page.toBuilder();
         for (StoredSubscription.Builder subscription : subscriptions.getSubscriptionsBuilderList()) {
             List<TopicOffsets> starts = moved(subscription.getStartsList(), topics);
-            subscription.clearStarts().addAllStarts(starts);
+            List<TopicOffsets> loweredAt = moved(subscription.getLoweredAtList(), topics);
+            subscription.clearStarts().addAllStarts(starts).clearLoweredAt().addAllLoweredAt(loweredAt);
         }
         return subscriptions.build();
     }
