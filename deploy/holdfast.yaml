@@ -180,6 +180,9 @@ sessions:
   # takes about 500 bytes. A full shard refuses new sessions and subscriptions. One user gets at most three quarters.
   # Use the same value on all nodes.
   memory: 96MiB
+  # Messages that a partition of the topic holdfast-mqtt keeps beyond its retention, because sessions wait for them. At this size it
+  # refuses new messages. A filter that has a quarter of it makes the partition refuse the messages of that filter.
+  backlog-size: 4GiB
 
 live:
   # Number of subscriptions to subjects on this node. Each takes about 300 bytes of heap, besides its connection.

@@ -49,6 +49,7 @@ import io.holdfast.node.session.Sessions;
 import io.holdfast.node.session.delivery.Deliveries;
 import io.holdfast.node.session.publish.OutboxHomes;
 import io.holdfast.node.session.publish.Publishing;
+import io.holdfast.node.session.retention.SessionRetention;
 import io.holdfast.node.session.store.SessionStore;
 import io.holdfast.node.temporary.TemporaryQueues;
 import io.holdfast.node.transaction.TransactionGate;
@@ -107,7 +108,6 @@ final class NodeServices {
         DeadLetterPublisher deadLetters = new DeadLetterPublisher(node);
         queueGroups =
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
-        steps.started("retention", new Retention(state, consumers, node.executor(), node.timer()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
         steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
@@ -141,6 +141,9 @@ final class NodeServices {
                         logged,
                         retained,
                         store::sharedSubscriptions));
+        SessionRetention awaited =
+                steps.started("retention for sessions", new SessionRetention(node, store, deliveries));
+        steps.started("retention", new Retention(state, consumers, awaited, node.executor(), node.timer()));
         sessions = new Sessions(router, store, publishing, deliveries);
         GatewayContext gateway =
                 new GatewayContext(node, operations, consumerGroups, router, broker, sessions, log.writer());

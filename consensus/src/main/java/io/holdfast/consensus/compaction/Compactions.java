@@ -18,7 +18,7 @@ public final class Compactions {
      *
      * @param removed ranges in ascending order
      */
-    static CompactCommand.Builder command(List<OffsetRange> removed) {
+    public static CompactCommand.Builder command(List<OffsetRange> removed) {
         CompactCommand.Builder command = CompactCommand.newBuilder();
         long end = 0;
         for (OffsetRange range : removed) {

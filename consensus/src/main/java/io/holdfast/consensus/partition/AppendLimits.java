@@ -3,6 +3,10 @@ package io.holdfast.consensus.partition;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.RateLimit;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.subject.FilterMap;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
@@ -16,10 +20,35 @@ public final class AppendLimits {
 
     private final RateLimit rate = new RateLimit();
     private volatile boolean isFull;
+    private volatile FilterMap<?> fullSubjects = new FilterMap<>();
 
     /** Sets whether to refuse new records because the partition has reached the size limit of its topic. */
     public void setFull(boolean full) {
         isFull = full;
+    }
+
+    /** Sets the subjects of which too many records wait for sessions. The caller must not change the map afterwards. */
+    public void setFullSubjects(FilterMap<?> filters) {
+        fullSubjects = filters;
+    }
+
+    /** @throws Refusal TOPIC_FULL if a record has a subject of which the partition accepts no more */
+    public void checkSubjects(RecordBatch batch) {
+        FilterMap<?> full = fullSubjects;
+        if (full.size() == 0) {
+            return;
+        }
+        batch.forEachStored(0, (offsetDelta, record) -> {
+            Subject subject = RecordSubjects.subject(record.headers());
+            if (subject != null) {
+                full.forEachMatch(subject, (filter, value) -> {
+                    throw Refusal.later(
+                            ErrorReason.ERROR_REASON_TOPIC_FULL,
+                            "let the sessions take their messages, delete unused sessions, or raise sessions.backlog-size: too many messages wait for them",
+                            FULL_RETRY_AFTER);
+                });
+            }
+        });
     }
 
     /** Sets the most bytes of new records per second; 0 for no limit. */

@@ -7,7 +7,9 @@ import io.holdfast.consensus.compaction.Compactions;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.internal.v1.CompactCommand;
 import io.holdfast.internal.v1.CompactionState;
+import io.holdfast.storage.log.OffsetRange;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -52,6 +54,20 @@ public final class ReplicaCompaction implements ReplicaComponent {
     public void run(CompactionPass.Scope scope, CompactionPass pass, boolean limitsPasses)
             throws IOException, InterruptedException {
         pass.run(scope, command -> write(limitsPasses ? Compactions.limitingPasses(command) : command));
+    }
+
+    /**
+     * Removes records on all replicas, whatever their keys. Needs feature level 2.
+     *
+     * @param ranges in ascending order; at least one
+     * @param isCompactedByKey if not, the log counts as compacted up to the last range, so that replicas rewrite a segment for few records too
+     */
+    public void remove(List<OffsetRange> ranges, boolean isCompactedByKey) throws IOException, InterruptedException {
+        CompactCommand.Builder command = Compactions.command(ranges);
+        if (!isCompactedByKey) {
+            command.setCompactedTo(ranges.get(ranges.size() - 1).until());
+        }
+        write(Compactions.limitingPasses(command.build()));
     }
 
     /** Supplies a compaction pass with this replica's records. */

@@ -19,6 +19,9 @@ final class SessionReads {
     /** A page can end after so many rows without having one. */
     private static final int PARSED_MAX = 4000;
 
+    /** A session that ends with its connection stores no progress. Its row counts until its node has surely resumed it. */
+    private static final long RESUME_MS = 60_000;
+
     private final SessionTable table;
     private final long nowMs;
     private final ReadSessionsResponse.Builder response = ReadSessionsResponse.newBuilder();
@@ -37,11 +40,22 @@ final class SessionReads {
                     return row.getExpirySeconds() == 0 || row.getMissingPages() > 0 ? 0 : add(row);
                 });
             case SHARING_AFTER -> scan(request.getSharingAfter(), "", PARSED_MAX, entry -> entry.shares, this::add);
+            case SUBSCRIBED_AFTER -> subscribed(request.getSubscribedAfter());
             case READ_NOT_SET -> throw new IllegalArgumentException("the request asks for no sessions");
         }
         return response.setSessionCount(table.rows.count())
                 .setConnectedCount(table.rows.connectedCount())
                 .build();
+    }
+
+    private void subscribed(String after) {
+        scan(
+                after,
+                "",
+                PARSED_MAX,
+                entry -> true,
+                row -> row.getExpirySeconds() > 0 || nowMs - row.getConnectMs() < RESUME_MS ? add(row) : 0);
+        table.owners().forEach(owner -> response.addNodes(table.nodeOf(owner)));
     }
 
     private void one(String clientId) {

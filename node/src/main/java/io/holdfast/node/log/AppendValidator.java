@@ -225,10 +225,11 @@ public final class AppendValidator {
     /** Validates a batch from a client for a partition that this node leads. Returns the batch itself, or its parts. */
     List<RecordBatch> accept(GroupId group, Principal sender, RecordBatch batch) {
         try {
-            leader(group); // checked first, because it costs less
+            PartitionReplica replica = leader(group); // checked first, because it costs less
             MetadataImage image = state.image();
             List<RecordBatch> parts = check.accept(image, group, sender, batch);
             SubjectRules.check(image, group, parts);
+            parts.forEach(replica.writes().limits()::checkSubjects);
             return parts;
         } catch (Refusal e) {
             metrics.refused(e.reason());

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * on it are kept.
  *
  * <p>Snapshots of queue groups keep their records against all of this, except against the size limit of a topic that does not protect
- * unsettled records: that limit protects the disk.
+ * unsettled records: that limit protects the disk. Sessions keep records through {@link AwaitedRecords}.
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -49,15 +49,21 @@ public final class Retention implements AutoCloseable {
 
     private final ClusterState state;
     private final ConsumerGroupProgress streams;
+    private final AwaitedRecords awaited;
     private final Executor executor;
     private final RepeatedTask rounds;
     private final AtomicBoolean asking = new AtomicBoolean();
     private int round;
 
     public Retention(
-            ClusterState state, ConsumerGroupProgress streams, Executor executor, ScheduledExecutorService timer) {
+            ClusterState state,
+            ConsumerGroupProgress streams,
+            AwaitedRecords awaited,
+            Executor executor,
+            ScheduledExecutorService timer) {
         this.state = state;
         this.streams = streams;
+        this.awaited = awaited;
         this.executor = executor;
         rounds = new RepeatedTask(this::go, ROUND_MS, executor, timer);
     }
@@ -112,7 +118,7 @@ public final class Retention implements AutoCloseable {
         OptionalLong settled = groups.isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(replica.queues().coordinator().views().needed(groups));
-        return new Candidate(config, replica, Math.max(limit, bySize), bySize, groups, settled);
+        return new Candidate(topic, replica, Math.max(limit, bySize), limit, bySize, groups, settled);
     }
 
     /** Whether the oldest record waits for a bound queue that does not take it. */
@@ -139,7 +145,7 @@ public final class Retention implements AutoCloseable {
                         groups -> {
                             for (Candidate candidate : candidates) {
                                 long to = candidate.limit(read(candidate.replica, groups));
-                                boolean byAge = !candidate.config.getProtectUnsettled() && to == candidate.limit;
+                                boolean byAge = !candidate.config().getProtectUnsettled() && to == candidate.limit;
                                 trim(candidate, to, byAge ? List.of() : candidate.queueGroupIds);
                             }
                         },
@@ -164,12 +170,13 @@ public final class Retention implements AutoCloseable {
     private void trim(Candidate candidate, long beforeOffset, List<Long> queueGroupIds) {
         PartitionReplica replica = candidate.replica;
         long start = replica.log().startOffset();
-        long sparedFrom = candidate.config.getProtectUnsettled() ? 0 : candidate.bySize;
+        long sparedFrom = candidate.config().getProtectUnsettled() ? 0 : candidate.bySize;
         long before = Math.min(
                 beforeOffset, Math.min(replica.stableOffset(), replica.relay().needed()));
         if (before > start) {
             before = Math.min(before, Math.max(sparedFrom, neededBySnapshots(replica)));
         }
+        before = awaited.deletableUntil(candidate.topic, replica, before, candidate.byAge, candidate.bySize);
         if (before <= start) {
             return;
         }
@@ -200,24 +207,30 @@ public final class Retention implements AutoCloseable {
      * A partition from which records may be deleted.
      *
      * @param limit offset up to which age or size require it
+     * @param byAge offset up to which age requires it
      * @param bySize offset up to which size requires it
      * @param settled offset up to which all queue groups have settled; empty if there are none
      */
     private record Candidate(
-            TopicConfig config,
+            TopicRow topic,
             PartitionReplica replica,
             long limit,
+            long byAge,
             long bySize,
             List<Long> queueGroupIds,
             OptionalLong settled) {
+        TopicConfig config() {
+            return topic.getConfig();
+        }
+
         boolean dependsOnGroups() {
-            return config.getProtectUnsettled() || settledGo();
+            return config().getProtectUnsettled() || settledGo();
         }
 
         /** In a work queue, records wait for its one queue group, even if consumer groups have read them. */
         private boolean settledGo() {
-            return config.getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST
-                    || (config.getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE && settled.isPresent());
+            return config().getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST
+                    || (config().getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE && settled.isPresent());
         }
 
         /** The offset up to which records could be deleted if no consumer group needed any. */
@@ -233,7 +246,7 @@ public final class Retention implements AutoCloseable {
             long done = Math.min(
                     replica.stableOffset(), Math.min(settled.orElse(Long.MAX_VALUE), read.orElse(Long.MAX_VALUE)));
             long to = settledGo() ? Math.max(limit, done) : limit;
-            return config.getProtectUnsettled() ? Math.min(to, done) : to;
+            return config().getProtectUnsettled() ? Math.min(to, done) : to;
         }
     }
 

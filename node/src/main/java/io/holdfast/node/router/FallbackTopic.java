@@ -43,6 +43,11 @@ public final class FallbackTopic {
         return subject.isInbox() ? null : of(image);
     }
 
+    /** Whether its limit by age is the one that a node has given it, and so was not chosen for the messages that sessions wait for. */
+    public static boolean hasDefaultAge(TopicRow topic) {
+        return topic.getConfig().getRetainFor().equals(CONFIG.getRetainFor());
+    }
+
     /** Creates the topic if it does not exist. */
     public CompletableFuture<TopicRow> ensure() {
         return topic.ensure();

@@ -153,10 +153,11 @@ final class TopicWriter {
         resources
                 .sender
                 .send(request.build())
-                .thenAcceptAsync(results -> answered(line, batch, results, sinceNanos), resources.executor);
+                .thenAcceptAsync(results -> answered(line, row, batch, results, sinceNanos), resources.executor);
     }
 
-    private void answered(PartitionLine line, List<Unstored> batch, List<PublishResult> results, long sinceNanos) {
+    private void answered(
+            PartitionLine line, TopicRow row, List<Unstored> batch, List<PublishResult> results, long sinceNanos) {
         List<Unstored> refused = new ArrayList<>();
         ItemError error = null;
         for (int i = 0; i < batch.size(); i++) {
@@ -185,8 +186,11 @@ final class TopicWriter {
                         error.toBuilder()
                                 .setOutcome(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED)
                                 .build());
-            } else if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL && mayBeOfOneRecord(error)) {
+            } else if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL
+                    && mayBeOfOneRecord(error)
+                    && !FallbackTopic.NAME.equals(row.getName())) {
                 // Otherwise each of them would need a call of its own to be refused.
+                // The fallback topic can be full for single subjects.
                 fail(takePassedOver(line, refused.get(0).isScheduled()), error);
             }
         }

@@ -3,10 +3,16 @@ package io.holdfast.node.session.delivery;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.internal.v1.DeliveryNodeServiceGrpc;
 import io.holdfast.internal.v1.DeliveryProgress;
+import io.holdfast.internal.v1.ListSlowSessionsRequest;
+import io.holdfast.internal.v1.ListSlowSessionsResponse;
+import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscriptions;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.pubsub.ApiCalls;
 import io.holdfast.node.queue.feed.LoggedQueues;
+import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
@@ -20,6 +26,7 @@ import io.holdfast.node.session.client.SessionListener;
 import io.holdfast.node.session.client.SessionRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +38,7 @@ import java.util.function.Supplier;
 public final class Deliveries implements AutoCloseable {
     private static final long TICK_MS = 1_000;
     private static final long SWEEP_MS = 20_000;
+    private static final int SLOW_SESSIONS_BYTES_MAX = 1 << 20;
 
     private final Resources resources;
     private final Set<SessionDelivery> sessions = ConcurrentHashMap.newKeySet();
@@ -86,6 +94,12 @@ public final class Deliveries implements AutoCloseable {
                 registry.counter("holdfast.sessions.missed.records"));
         registry.register("holdfast.sessions.read.bytes", (Gauge<Long>)
                 () -> resources.tails().bytes() + resources.readAheadBytes().get());
+        node.api()
+                .addInternal(ApiService.of(DeliveryNodeServiceGrpc.getServiceDescriptor())
+                        .unary(
+                                DeliveryNodeServiceGrpc.getListSlowSessionsMethod(),
+                                (context, request) -> slowSessions(request))
+                        .build());
         seen = resources.image();
         node.state().watch(watcher);
         rounds = List.of(
@@ -116,6 +130,29 @@ public final class Deliveries implements AutoCloseable {
                             throw Errors.refusal(failure);
                         },
                         listener.thread());
+    }
+
+    /** The sessions that do not fit into the response count as one that waits for all records. */
+    public CompletableFuture<ListSlowSessionsResponse> slowSessions(ListSlowSessionsRequest request) {
+        Map<Long, List<Long>> goals = Offsets.of(request.getGoalsList());
+        return GrpcFutures.all(
+                        sessions.stream().map(session -> session.ifSlow(goals)).toList())
+                .thenApply(all -> {
+                    ListSlowSessionsResponse.Builder response = ListSlowSessionsResponse.newBuilder();
+                    int bytes = 0;
+                    for (SlowSession slow :
+                            all.stream().flatMap(Optional::stream).toList()) {
+                        bytes += slow.getSerializedSize();
+                        if (bytes > SLOW_SESSIONS_BYTES_MAX) {
+                            response.addSessionsBuilder()
+                                    .setClientId(slow.getClientId())
+                                    .addFilters(">");
+                            break;
+                        }
+                        response.addSessions(slow);
+                    }
+                    return response.build();
+                });
     }
 
     private void tick() {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param former holds for the records before {@code ends}
  * @param isStored false below feature level 3
  */
-record LoweredQos(Qos former, Map<Long, List<Long>> ends, boolean isStored) {
+public record LoweredQos(Qos former, Map<Long, List<Long>> ends, boolean isStored) {
     /** Null if a session at these positions is owed nothing. */
-    static @Nullable LoweredQos of(StoredSubscription stored, Map<Long, List<Long>> positions) {
+    public static @Nullable LoweredQos of(StoredSubscription stored, Map<Long, List<Long>> positions) {
         boolean isOwed = stored.getLoweredAtList().stream()
                 .anyMatch(end -> positions.containsKey(end.getTopicId())
                         && Offsets.isBehind(positions.get(end.getTopicId()), end.getOffsetsList()));

@@ -9,16 +9,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Offsets by the id of their topic and by partition, and their stored form. */
-final class Offsets {
+public final class Offsets {
     private Offsets() {}
 
-    static Map<Long, List<Long>> of(List<TopicOffsets> stored) {
+    public static Map<Long, List<Long>> of(List<TopicOffsets> stored) {
         return stored.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         TopicOffsets::getTopicId, TopicOffsets::getOffsetsList, (first, repeated) -> first));
     }
 
-    static List<TopicOffsets> toStored(Map<Long, List<Long>> offsets) {
+    public static List<TopicOffsets> toStored(Map<Long, List<Long>> offsets) {
         return new TreeMap<>(offsets)
                 .entrySet().stream()
                         .map(topic -> TopicOffsets.newBuilder()

@@ -1,8 +1,10 @@
 package io.holdfast.node.session.delivery;
 
+import com.google.common.collect.Maps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.DeliveryProgress;
+import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
@@ -44,6 +46,7 @@ public final class SessionDelivery {
     private final Outflow outflow;
     private final LiveFlow live;
     private final Saves saves;
+    private final boolean isPersistent;
 
     /** Subscriptions change in the order of the calls. It never fails. */
     private CompletableFuture<?> lastChange = DONE;
@@ -69,6 +72,7 @@ public final class SessionDelivery {
         this.resources = resources;
         this.client = client;
         this.onClosed = onClosed;
+        isPersistent = stored.isPersistent();
         flights = new Flights(receiveMax, stored.progress());
         supplies = new Supplies(resources, client, table, receiveMax, this::proceed);
         saves = new Saves(client, stored, table, this::progress);
@@ -389,6 +393,24 @@ public final class SessionDelivery {
             supplies.log.update();
             members().forEach(ShareMember::update);
         });
+    }
+
+    /** Empty if it has reached the offsets, or stores its progress. Any thread. */
+    CompletableFuture<Optional<SlowSession>> ifSlow(Map<Long, List<Long>> goals) {
+        if (isPersistent || !hasWork) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> Optional.of(supplies.log)
+                        .filter(log -> log.isBehind(goals))
+                        .map(log -> SlowSession.newBuilder()
+                                .setClientId(client.id())
+                                .addAllFilters(log.filters().stream()
+                                        .map(Object::toString)
+                                        .toList())
+                                .addAllPositions(Offsets.toStored(Maps.filterKeys(log.positions(), goals::containsKey)))
+                                .build()),
+                client.thread());
     }
 
     private void ifWorking(Runnable step) {

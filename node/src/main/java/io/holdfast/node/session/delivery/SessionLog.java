@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -321,6 +322,18 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
             Objects.requireNonNull(positions.get(first.topicId())).set(first.partition(), first.offset());
         }
         return positions;
+    }
+
+    /** Whether it has not reached these offsets in a topic that it follows. */
+    boolean isBehind(Map<Long, List<Long>> goals) {
+        Map<Long, List<Long>> positions = positions();
+        return goals.entrySet().stream()
+                .anyMatch(goal -> cursors.containsKey(goal.getKey())
+                        && Offsets.isBehind(positions.get(goal.getKey()), goal.getValue()));
+    }
+
+    Set<SubjectFilter> filters() {
+        return reader.filters();
     }
 
     /** Its positions stay. */

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * The queue groups of shared subscriptions: one for each filter, in each topic that it touches. The leader of the metadata deletes those that
  * have no consumer and that no stored session uses. Any thread.
  */
-final class SharedGroups {
+public final class SharedGroups {
     /** Leaves room for the groups of the topic's own users. */
     static final int GROUPS_PER_TOPIC_MAX = 500;
 
@@ -187,7 +187,7 @@ final class SharedGroups {
                 .orElse(Logs.LATEST);
     }
 
-    private static boolean isShare(GroupRow group) {
+    public static boolean isShare(GroupRow group) {
         return NAME.matcher(group.getName()).matches();
     }
 

@@ -7,6 +7,7 @@ import io.holdfast.consensus.session.SessionCoordinator;
 import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.consensus.session.SessionTable;
 import io.holdfast.internal.v1.ReadSessionsRequest;
+import io.holdfast.internal.v1.ReadSessionsResponse;
 import io.holdfast.internal.v1.SessionNodeServiceGrpc;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.SystemTopics;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,27 +81,40 @@ public final class SessionStore implements AutoCloseable {
     /** Completes with the names of the shared subscriptions of all sessions. Fails if a shard does not answer. */
     public CompletableFuture<Set<String>> sharedSubscriptions() {
         Set<String> names = ConcurrentHashMap.newKeySet();
-        return GrpcFutures.all(leaders.all().stream()
-                        .map(shard -> addShared(shard, "", names))
-                        .toList())
+        return scan(
+                        ReadSessionsRequest.Builder::setSharingAfter,
+                        page -> page.getRowsList().stream()
+                                .flatMap(row -> SessionParts.subscriptions(row).getSubscriptionsList().stream())
+                                .filter(subscription -> !subscription.getGroup().isEmpty())
+                                .forEach(subscription -> names.add(subscription.getName())))
                 .thenApply(ok -> names);
     }
 
-    private CompletableFuture<Void> addShared(GroupId shard, String after, Set<String> names) {
-        ReadSessionsRequest request = ReadSessionsRequest.newBuilder()
-                .setShard(ShardLeaders.named(shard))
-                .setSharingAfter(after)
-                .build();
-        return leaders.read(node.ownRequest(), request)
+    /** Visits the pages of all stored sessions, on several threads. Needs feature level 3. Fails if a shard does not answer. */
+    public CompletableFuture<?> forEachPage(Consumer<ReadSessionsResponse> visitor) {
+        return scan(ReadSessionsRequest.Builder::setSubscribedAfter, visitor);
+    }
+
+    private CompletableFuture<?> scan(
+            BiConsumer<ReadSessionsRequest.Builder, String> setAfter, Consumer<ReadSessionsResponse> visitor) {
+        return GrpcFutures.all(leaders.all().stream()
+                .map(shard -> scan(shard, "", setAfter, visitor))
+                .toList());
+    }
+
+    private CompletableFuture<Void> scan(
+            GroupId shard,
+            String after,
+            BiConsumer<ReadSessionsRequest.Builder, String> setAfter,
+            Consumer<ReadSessionsResponse> visitor) {
+        ReadSessionsRequest.Builder request = ReadSessionsRequest.newBuilder().setShard(ShardLeaders.named(shard));
+        setAfter.accept(request, after);
+        return leaders.read(node.ownRequest(), request.build())
                 .thenComposeAsync(
                         page -> {
-                            page.getRowsList().stream()
-                                    .flatMap(row -> SessionParts.subscriptions(row).getSubscriptionsList().stream())
-                                    .filter(subscription ->
-                                            !subscription.getGroup().isEmpty())
-                                    .forEach(subscription -> names.add(subscription.getName()));
+                            visitor.accept(page);
                             return page.hasMoreAfter()
-                                    ? addShared(shard, page.getMoreAfter(), names)
+                                    ? scan(shard, page.getMoreAfter(), setAfter, visitor)
                                     : CompletableFuture.completedFuture(null);
                         },
                         node.executor());
