@@ -180,6 +180,29 @@ class PubSubPoliciesIT extends PubSubCluster {
     }
 
     @Test
+    void shouldKeepAMessageUntilItsDeadLetterTopicExistsAgain() {
+        String deadTopic = project.createTopic("dead");
+        project.subscribe(deadTopic, "keeps-the-old-topic", settings -> {});
+        String subscription =
+                subscribe(settings -> settings.getDeadLetterPolicyBuilder().setDeadLetterTopic(deadTopic));
+        project.topics.deleteTopic(deadTopic);
+        publish("poison");
+        for (int attempt = 0; attempt < 6; attempt++) {
+            setDeadline(subscription, project.pull(subscription, 1), 0);
+        }
+
+        String dead = project.subscribe(project.createTopic("dead"), "repair", settings -> {});
+        project.listen(subscription, AckReplyConsumer::nack);
+
+        assertThat(project.take(dead, 1)).containsExactly("poison");
+        assertThat(project.subscriptions
+                        .getSubscription(subscription)
+                        .getDeadLetterPolicy()
+                        .getDeadLetterTopic())
+                .isEqualTo(deadTopic);
+    }
+
+    @Test
     void shouldFilterByAttributes() {
         Map<String, List<String>> byFilter = Map.of(
                 "attributes:region", List.of("eu", "eu-west", "us"),

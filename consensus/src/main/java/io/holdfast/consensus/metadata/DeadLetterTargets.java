@@ -15,10 +15,23 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetterTargets {
     private DeadLetterTargets() {}
 
-    /** The chosen topic; null if the group has none, or if it cannot take letters now. They then go to the group's own topic. */
+    /** The chosen topic; null if the group has none, or if it cannot take letters now. Dead records then go to the group's own topic. */
     public static @Nullable TopicRow chosen(MetadataImage image, GroupRow group) {
-        TopicRow topic = image.topic(group.getConfig().getDeadLetterTopic());
-        return topic == null || obstacle(topic) != null ? null : topic;
+        String named = group.getConfig().getDeadLetterTopic();
+        String name = group.hasEntry() ? Projects.successor(image, named) : named;
+        TopicRow topic = image.topic(name);
+        if (topic == null || obstacle(topic) != null) {
+            return null;
+        }
+        // No command has checked the way through a successor.
+        return !name.equals(named) && returnsTo(image, group.getTopic(), group.getName(), group.getConfig(), true)
+                ? null
+                : topic;
+    }
+
+    /** Whether a subscription must keep its failed records: the chosen topic cannot take them, and Pub/Sub's clients know no other. */
+    public static boolean isAwaited(MetadataImage image, GroupRow group) {
+        return group.hasEntry() && group.getConfig().hasDeadLetterTopic() && chosen(image, group) == null;
     }
 
     /** Whether the settings of the group name an exchange or a topic for its dead letters. */
@@ -45,7 +58,7 @@ public final class DeadLetterTargets {
         if (config.hasDeadLetterTopic() && refusesTarget(image, config.getDeadLetterTopic(), context)) {
             return true;
         }
-        if (returnsTo(image, topic, group, config)) {
+        if (returnsTo(image, topic, group, config, false)) {
             context.refuse("change the dead_letter_topic of a group: the dead letters of group '" + group
                     + "' would return to topic '" + topic + "', and could circle without end");
             return true;
@@ -68,7 +81,8 @@ public final class DeadLetterTargets {
     }
 
     /** Follows names, so that a topic that is created again cannot close a cycle. */
-    private static boolean returnsTo(MetadataImage image, String topic, String group, QueueConfig config) {
+    private static boolean returnsTo(
+            MetadataImage image, String topic, String group, QueueConfig config, boolean withSuccessors) {
         Set<String> seen = new HashSet<>();
         Deque<String> open = new ArrayDeque<>();
         addTargets(topic, group, config, open);
@@ -77,6 +91,9 @@ public final class DeadLetterTargets {
                 return true;
             }
             if (seen.add(next)) {
+                if (withSuccessors) {
+                    open.add(Projects.successor(image, next));
+                }
                 for (GroupRow other : image.groups().of(next)) {
                     addTargets(next, other.getName(), other.getConfig(), open);
                 }

@@ -29,6 +29,19 @@ public final class Projects {
         return row != null && isListed(row) ? row : null;
     }
 
+    /** The name of the topic that was created again while the deleted one still had this name; otherwise the same name. */
+    public static String successor(MetadataImage image, String name) {
+        TopicRow row = name.isEmpty() ? null : topic(image, ProjectNames.PLAIN, name);
+        return row != null
+                        && row.hasEntry()
+                        && ProjectNames.topic(
+                                        row.getEntry().getProject(),
+                                        row.getEntry().getId())
+                                .equals(name)
+                ? row.getName()
+                : name;
+    }
+
     /** Whether any project has the topic. */
     public static boolean isListed(TopicRow topic) {
         return !topic.getEntry().getDeleted() && !Topics.isSystem(topic.getName());

@@ -47,7 +47,8 @@ public final class GatewayProjects {
 
     /** The topic that the settings of a group name; null if it does not exist. The caller has been allowed to see these settings. */
     public @Nullable ProjectTopic namedBy(String project, String topic) {
-        TopicRow row = state.image().topic(topic);
+        MetadataImage image = state.image();
+        TopicRow row = image.topic(Projects.successor(image, topic));
         return row == null ? null : view(row, project);
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import io.holdfast.consensus.metadata.DeadLetterTargets;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.queue.GroupStart;
 import io.holdfast.consensus.queue.HeldKeys;
@@ -22,7 +23,13 @@ public final class ImagePolicies implements QueuePolicies {
 
     @Override
     public @Nullable QueuePolicy of(long groupId) {
-        GroupRow group = state.image().groups().get(groupId);
+        MetadataImage image = state.image();
+        GroupRow group = image.groups().get(groupId);
+        if (group != null && DeadLetterTargets.isAwaited(image, group)) {
+            return of(group.toBuilder()
+                    .setConfig(group.getConfig().toBuilder().setUnlimitedFailures(true))
+                    .build());
+        }
         return group == null ? null : of(group);
     }
 
