@@ -142,6 +142,9 @@ class FixtureWriterTest {
                 cluster.start(PATIENCE);
                 groups.writeSecond();
                 projects.writeSecond();
+                if (level >= 3) {
+                    projects.writeLateAcknowledgement(client);
+                }
                 keepWithBackup(node, level, "subscriptions");
             }
         } finally {

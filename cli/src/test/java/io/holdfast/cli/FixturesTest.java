@@ -165,6 +165,9 @@ class FixturesTest {
             StoredGroupSettings groups = new StoredGroupSettings(client);
             groups.assertKept();
             assertThat(groups.isDelayedAfterItsLease()).isTrue();
+            if (level >= 3) {
+                StoredProjects.assertLateAcknowledgement(client);
+            }
         }
     }
 
@@ -188,6 +191,9 @@ class FixturesTest {
 
             projects.assertProjects();
             new StoredGroupSettings(client).assertKept();
+            if (level >= 3) {
+                StoredProjects.assertLateAcknowledgement(client);
+            }
         }
     }
 
