@@ -81,6 +81,16 @@ final class HttpCaller {
         }
     }
 
+    /** A client with the same certificates that offers only HTTP/1.1. */
+    HttpCaller withoutHttp2() {
+        return new HttpCaller(
+                cluster,
+                HttpClient.newBuilder()
+                        .sslContext(http.sslContext())
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build());
+    }
+
     /** The same client, which adds a header to each request. */
     HttpCaller with(String header, String value) {
         HttpCaller other = new HttpCaller(cluster, http);

@@ -110,7 +110,7 @@ class HttpIT extends HealthyCluster {
     @Test
     void shouldRefuseBodiesThatItWouldStoreEncoded() {
         ok(http.post(1, "/v1/topics", "{\"name\":\"encoded\"}"));
-        Answer answer = http.with("Content-Encoding", "gzip")
+        Answer answer = http.with("Content-Encoding", "br")
                 .send("POST", 1, "/v1/topics/encoded/records", "text/plain", "compressed");
         assertThat(answer.status()).isEqualTo(415);
     }

@@ -82,6 +82,9 @@ final class NodeFoundation {
         http = config.httpPort() == 0
                 ? null
                 : steps.started("http", new HttpServer(gatewayPorts, figures, registry, notReady, threads.requests));
+        if (http != null) {
+            server.passHttp1To(http::acceptFromGrpcPort);
+        }
         channels = steps.started("channels", new NodeChannels(tls, identity::clusterId));
     }
 

@@ -15,6 +15,10 @@ import io.holdfast.v1.GetRoutesRequest;
 import io.holdfast.v1.GetRoutesResponse;
 import io.holdfast.v1.RouteServiceGrpc;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -109,5 +113,17 @@ class NodeStartTest {
         assertThatThrownBy(this::start).isInstanceOf(ConfigException.class).hasMessage(fatal.get(0));
         Files.delete(config.dataDirectory().resolve("other-cluster"));
         start().close();
+    }
+
+    @Test
+    void shouldServeNoHttpOnTheGrpcPortIfHttpIsOff() throws Exception {
+        try (Node node = start()) {
+            HttpRequest list = HttpRequest.newBuilder(
+                            URI.create("http://" + node.address() + "/v1/projects/shop/topics"))
+                    .build();
+
+            assertThatThrownBy(() -> HttpClient.newHttpClient().send(list, BodyHandlers.discarding()))
+                    .isInstanceOf(IOException.class);
+        }
     }
 }

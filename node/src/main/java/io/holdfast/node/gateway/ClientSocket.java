@@ -11,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -83,10 +84,15 @@ public final class ClientSocket {
      * @throws Refusal OVERLOADED if other requests use the memory
      */
     public void takeMemory(int bytes) {
+        requestMemory().accept(bytes);
+    }
+
+    /** Returns {@link #takeMemory} for other threads. It has no effect once the current request has ended. On the event loop. */
+    public IntConsumer requestMemory() {
         if (held == null) {
             held = memory.request(lastUser());
         }
-        held.take(bytes);
+        return held::take;
     }
 
     /** Gives back all that {@link #takeMemory} took. On the event loop. */

@@ -34,6 +34,8 @@ public final class GatewayPort implements Closeable {
     private final EventLoopGroup loops;
     private final AtomicInteger connections = new AtomicInteger();
     private final ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+    private final @Nullable SslContext tls;
+    private final boolean acceptsPlaintext;
     private final Channel listening;
 
     /** See {@link GatewayPorts#open}. */
@@ -47,7 +49,8 @@ public final class GatewayPort implements Closeable {
             throws IOException {
         loops = new MultiThreadIoEventLoopGroup(
                 THREADS, new DefaultThreadFactory(protocol, true), NioIoHandler.newFactory());
-        boolean acceptsPlaintext = config.security().acceptsPlaintext();
+        this.tls = tls;
+        acceptsPlaintext = config.security().acceptsPlaintext();
         int connectionsMax = config.limits().connectionsMax();
         try {
             listening = new ServerBootstrap()
@@ -59,15 +62,7 @@ public final class GatewayPort implements Closeable {
                     .childHandler(new ChannelInitializer<Channel>() {
                         @Override
                         protected void initChannel(Channel channel) {
-                            accepted.add(channel);
-                            if (tls != null) {
-                                channel.pipeline()
-                                        .addLast(
-                                                acceptsPlaintext
-                                                        ? new OptionalSslHandler(tls)
-                                                        : tls.newHandler(channel.alloc()))
-                                        .addLast(new ExpiryCheck());
-                            }
+                            adopt(channel);
                             handlers.accept(channel);
                         }
                     })
@@ -83,6 +78,16 @@ public final class GatewayPort implements Closeable {
                     "cannot listen on " + config.bindHost() + ":" + port + " (" + setting.key() + "): "
                             + e.getMessage(),
                     e);
+        }
+    }
+
+    /** Encrypts a new connection as this port requires, and closes it with the port. Another port may have accepted it. */
+    public void adopt(Channel channel) {
+        accepted.add(channel);
+        if (tls != null) {
+            channel.pipeline()
+                    .addLast(acceptsPlaintext ? new OptionalSslHandler(tls) : tls.newHandler(channel.alloc()))
+                    .addLast(new ExpiryCheck());
         }
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -26,12 +27,11 @@ public record GatewayPorts(NodeConfig config, @Nullable SslContext tls, UserConn
      */
     public GatewayPort open(String protocol, int port, Setting setting, Consumer<ClientSocket> handlers)
             throws IOException {
-        return new GatewayPort(
-                protocol,
-                config,
-                port,
-                setting,
-                tls,
-                channel -> handlers.accept(new ClientSocket(channel, users, memory)));
+        return new GatewayPort(protocol, config, port, setting, tls, channel -> handlers.accept(socket(channel)));
+    }
+
+    /** Call it once for each connection. */
+    public ClientSocket socket(Channel channel) {
+        return new ClientSocket(channel, users, memory);
     }
 }

@@ -14,6 +14,7 @@ import io.holdfast.node.request.Dialect;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.tls.NodeTls;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +108,11 @@ public final class ApiServer implements ApiRegistry, Closeable {
     /** Authenticates the clients of services that are added later. */
     public void authenticateBy(Authenticator authenticator) {
         clientCalls.authenticateBy(authenticator);
+    }
+
+    /** @param http adds all handlers, including that of TLS, to each connection of HTTP/1 on the port for clients */
+    public void passHttp1To(Consumer<Channel> http) {
+        clients.passHttp1To(http);
     }
 
     /** The connections of users. Other protocols add theirs. */

@@ -12,6 +12,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.RequestMemory;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import java.io.Closeable;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC port of a node. It listens from its construction until it is closed. */
@@ -32,6 +34,7 @@ final class GrpcPort implements Closeable {
     private final ServiceRegistry services = new ServiceRegistry();
     private final AtomicInteger connections = new AtomicInteger();
     private final Set<String> onEventLoops = ConcurrentHashMap.newKeySet();
+    private final OptionalHttp1 http1;
     private final Server server;
 
     /**
@@ -59,6 +62,7 @@ final class GrpcPort implements Closeable {
         int requestBytesMax =
                 Math.max(config.limits().batchBytesMax() * 2, config.limits().topicBatchBytesMax())
                         + MESSAGE_OVERHEAD_BYTES;
+        http1 = new OptionalHttp1(negotiator(tls, acceptsPlaintext));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(config.bindHost(), port))
                 .channelFactory(() -> new BoundedServerChannel(connectionsMax, connections))
                 .bossEventLoopGroup(boss)
@@ -74,7 +78,7 @@ final class GrpcPort implements Closeable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(30, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
-                .protocolNegotiator(new EndedCalls(negotiator(tls, acceptsPlaintext), requestBytesMax))
+                .protocolNegotiator(new EndedCalls(http1, requestBytesMax))
                 .fallbackHandlerRegistry(services);
         always.forEach(builder::addService);
         if (filter != null) {
@@ -108,6 +112,10 @@ final class GrpcPort implements Closeable {
             cause = cause.getCause();
         }
         return String.valueOf(cause.getMessage());
+    }
+
+    void passHttp1To(Consumer<Channel> http) {
+        http1.passTo(http);
     }
 
     void add(ServerServiceDefinition service) {

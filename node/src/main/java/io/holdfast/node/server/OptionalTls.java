@@ -6,11 +6,9 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,39 +32,19 @@ final class OptionalTls implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        return new FirstBytes(grpc);
+        return new FirstBytes() {
+            @Override
+            protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+                if (in.readableBytes() >= BYTES_TO_TELL) {
+                    continueWith(context, (SslHandler.isEncrypted(in, false) ? encrypted : plain).newHandler(grpc));
+                }
+            }
+        };
     }
 
     @Override
     public void close() {
         encrypted.close();
         plain.close();
-    }
-
-    /** Waits for the first bytes of a client, which show whether the connection is encrypted. */
-    private final class FirstBytes extends ByteToMessageDecoder {
-        private final GrpcHttp2ConnectionHandler grpc;
-        /** Events that gRPC sends to a handler which is not in the pipeline yet. */
-        private final List<Object> events = new ArrayList<>();
-
-        FirstBytes(GrpcHttp2ConnectionHandler grpc) {
-            this.grpc = grpc;
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            events.add(event);
-        }
-
-        @Override
-        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            if (in.readableBytes() < BYTES_TO_TELL) {
-                return;
-            }
-            ChannelHandler next = (SslHandler.isEncrypted(in, false) ? encrypted : plain).newHandler(grpc);
-            context.pipeline().addAfter(context.name(), null, next);
-            events.forEach(context::fireUserEventTriggered);
-            context.pipeline().remove(this); // forwards the received bytes
-        }
     }
 }

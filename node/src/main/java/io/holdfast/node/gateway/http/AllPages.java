@@ -25,6 +25,10 @@ final class AllPages implements Pages {
         health.checkBy(newApi.callers());
     }
 
+    boolean isServing() {
+        return api != null;
+    }
+
     @Override
     public Opened open(RequestHead head) {
         if (HealthPages.has(head.path())) {

@@ -70,9 +70,6 @@ final class ApiPages implements Pages {
     private Opened call(RequestHead head, RequestContext context) {
         Match match = match(head);
         Route route = match.to.route;
-        if (!head.header("Content-Encoding").isEmpty()) { // a record would be stored in this encoding
-            throw Problems.wrongType("send the body as it is, without Content-Encoding");
-        }
         return new Opened(
                 route.body().isEmpty() ? 0 : bodyBytesMax,
                 body -> CompletableFuture.supplyAsync(() -> answer(match, head, context, body), executor)

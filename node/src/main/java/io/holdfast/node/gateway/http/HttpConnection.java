@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,6 +56,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final Pages pages;
     private final Timeouts timeouts;
+    private final Executor executor;
     private final Deque<HttpObject> early = new ArrayDeque<>();
     private State state = State.IDLE;
     private @Nullable ScheduledFuture<?> timeout;
@@ -69,11 +71,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private int skipped;
     private @Nullable EventStream stream;
 
-    HttpConnection(ClientSocket socket, Pages pages, Timeouts timeouts) {
+    HttpConnection(ClientSocket socket, Pages pages, Timeouts timeouts, Executor executor) {
         this.socket = socket;
         this.channel = socket.channel();
         this.pages = pages;
         this.timeouts = timeouts;
+        this.executor = executor;
     }
 
     @Override
@@ -132,7 +135,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         try {
             RequestHead found = RequestHead.of(request.method(), request.uri(), request.headers(), socket);
             head = found;
-            Pages.Opened answering = pages.open(found);
+            Pages.Opened answering = GzipBody.decoding(found, pages.open(found), executor);
             if (HttpUtil.getContentLength(request, 0L) > answering.bodyBytesMax()) {
                 throw Problems.tooLarge(answering.bodyBytesMax());
             }

@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.http;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayPort;
 import io.holdfast.node.gateway.GatewayPorts;
@@ -10,6 +11,7 @@ import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.WebSocketGateway;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Dialect;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -29,6 +31,8 @@ public final class HttpServer implements Closeable {
 
     private static final int HEADER_CHARACTERS_MAX = 32 << 10;
 
+    private final GatewayPorts ports;
+    private final Executor executor;
     private final AllPages pages;
     private final GatewayPort port;
 
@@ -44,6 +48,8 @@ public final class HttpServer implements Closeable {
             Supplier<String> notReady,
             Executor executor)
             throws IOException {
+        this.ports = ports;
+        this.executor = executor;
         NodeConfig config = ports.config();
         pages = new AllPages(
                 new HealthPages(
@@ -54,16 +60,22 @@ public final class HttpServer implements Closeable {
                         config.security().isEnforced(),
                         executor),
                 new StaticFiles());
+        port = ports.open("http", config.httpPort(), Setting.LISTEN_HTTP_PORT, socket -> connect(socket, pages));
+    }
+
+    /** Serves a new connection of the gRPC port, with the encryption and the limits of this port. On its event loop. */
+    public void acceptFromGrpcPort(Channel channel) {
+        port.adopt(channel);
+        connect(ports.socket(channel), new GrpcPortPages(pages));
+    }
+
+    private void connect(ClientSocket socket, Pages served) {
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_CHARACTERS_MAX)
                 .setMaxHeaderSize(HEADER_CHARACTERS_MAX);
-        port = ports.open(
-                "http",
-                config.httpPort(),
-                Setting.LISTEN_HTTP_PORT,
-                socket -> socket.channel()
-                        .pipeline()
-                        .addLast(new HttpServerCodec(limits), new HttpConnection(socket, pages, Timeouts.DEFAULT)));
+        socket.channel()
+                .pipeline()
+                .addLast(new HttpServerCodec(limits), new HttpConnection(socket, served, Timeouts.DEFAULT, executor));
     }
 
     /**

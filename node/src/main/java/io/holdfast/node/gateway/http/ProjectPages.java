@@ -24,8 +24,8 @@ final class ProjectPages implements Pages {
     private static final int BODY_BYTES_MAX = 16 << 20;
 
     /** Google's clients send them to every service. They only choose among forms of JSON that these clients all read. */
-    private static final Set<String> IGNORED_PARAMETERS =
-            Set.of("alt", "$alt", "enum-encoding", "prettyPrint", "$prettyPrint", "$.xgafv", "quotaUser");
+    private static final Set<String> IGNORED_PARAMETERS = Set.of(
+            "alt", "$alt", "enum-encoding", "enum-encoding=int", "prettyPrint", "$prettyPrint", "$.xgafv", "quotaUser");
 
     private static final Set<String> IAM_VERBS = Set.of("getIamPolicy", "setIamPolicy", "testIamPermissions");
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().omittingInsignificantWhitespace();
@@ -68,9 +68,6 @@ final class ProjectPages implements Pages {
         String authorization = dialect.authorization(head.headers()::get);
         RequestContext context =
                 head.socket().context(authorization == null ? callers.of(head) : callers.of(head, authorization));
-        if (!head.header("Content-Encoding").isEmpty()) {
-            throw Problems.wrongType("send the body as it is, without Content-Encoding");
-        }
         // Java's HTTP client cannot send PATCH.
         HttpMethod method = head.method().equals(HttpMethod.POST)
                         && head.header("X-HTTP-Method-Override").equals("PATCH")

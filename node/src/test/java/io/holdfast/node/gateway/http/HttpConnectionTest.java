@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Bytes;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.request.RequestMemory;
@@ -13,10 +14,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +53,11 @@ class HttpConnectionTest {
                         new HttpServerCodec(new HttpDecoderConfig()
                                 .setMaxInitialLineLength(200)
                                 .setMaxHeaderSize(500)),
-                        new HttpConnection(new ClientSocket(one, new UserConnections(), memory), this::open, TIMEOUTS));
+                        new HttpConnection(
+                                new ClientSocket(one, new UserConnections(), memory),
+                                this::open,
+                                TIMEOUTS,
+                                Runnable::run));
         one.pipeline().fireChannelActive();
         return one;
     }
@@ -223,5 +232,49 @@ class HttpConnectionTest {
         pass(Duration.ofHours(1));
         later.complete(Answer.text(200, "at last"));
         assertThat(read(channel)).contains("at last");
+    }
+
+    @Test
+    void shouldDecompressBodies() throws IOException {
+        assertThat(sendGzip(gzip("x".repeat(BODY_BYTES_MAX)))).startsWith("HTTP/1.1 200");
+        assertThat(sendGzip(Bytes.concat(gzip("two "), gzip("members")))).startsWith("HTTP/1.1 200");
+        assertThat(sendGzip(new byte[0])).startsWith("HTTP/1.1 200");
+
+        assertThat(received).containsExactly("/a " + "x".repeat(BODY_BYTES_MAX), "/a two members", "/a ");
+    }
+
+    @Test
+    void shouldLimitDecompressedBodies() throws IOException {
+        assertThat(sendGzip(gzip("x".repeat(BODY_BYTES_MAX + 1)))).startsWith("HTTP/1.1 413");
+        EmbeddedChannel other = connection();
+        send(other, "POST /b HTTP/1.1\r\nContent-Length: 100\r\n\r\n" + "x".repeat(99));
+        assertThat(sendGzip(gzip("x".repeat(60)))).startsWith("HTTP/1.1 503");
+        other.finishAndReleaseAll();
+
+        assertThat(received).isEmpty();
+        assertThat(memory.used()).isZero();
+    }
+
+    @Test
+    void shouldRefuseDamagedGzip() throws IOException {
+        byte[] whole = gzip("a record");
+
+        assertThat(sendGzip(Arrays.copyOf(whole, whole.length - 1))).startsWith("HTTP/1.1 400");
+        assertThat(sendGzip("plain".getBytes(UTF_8))).startsWith("HTTP/1.1 400");
+        assertThat(received).isEmpty();
+    }
+
+    private String sendGzip(byte[] body) {
+        send("POST /a HTTP/1.1\r\nContent-Encoding: GZIP\r\nContent-Length: " + body.length);
+        channel.writeInbound(Unpooled.wrappedBuffer("\r\n\r\n".getBytes(UTF_8), body));
+        return read(channel);
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(UTF_8));
+        }
+        return bytes.toByteArray();
     }
 }
