@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.Delivery;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -125,13 +126,15 @@ class AmqpDefaultsIT extends AmqpCluster {
                 .hasToString("delivery_limit");
     }
 
-    @Test
-    void shouldLetAQuorumQueueHaveNoDeliveryLimit() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 5_000})
+    void shouldLetAQuorumQueueHaveAnotherDeliveryLimit(int limit) throws Exception {
         Channel channel = confirming(2);
+        String queue = quorum(channel, "patient" + limit, Map.of("x-delivery-limit", limit));
 
-        requeue(channel, quorum(channel, "patient", Map.of("x-delivery-limit", -1)), 23);
+        requeue(channel, queue, 23);
 
-        assertThat(errorOf(() -> quorum(channel, "patient", Map.of()))).contains("inequivalent arg 'x-delivery-limit'");
+        assertThat(errorOf(() -> quorum(channel, queue, Map.of()))).contains("inequivalent arg 'x-delivery-limit'");
     }
 
     @ParameterizedTest
@@ -159,6 +162,41 @@ class AmqpDefaultsIT extends AmqpCluster {
         }
 
         assertThat(delivered).containsExactly(5, 9, 0, 6, 200, 4, 7, 1, 2);
+    }
+
+    @Test
+    void shouldIgnoreWhatAQuorumQueueOfRabbitMqIgnores() throws Exception {
+        Channel channel = channel(1);
+        quorum(channel, "lenient", Map.of("x-delivery-limit", "5", "x-consumer-timeout", "never"));
+        quorum(channel, "lenient", Map.of("x-max-priority", 5));
+        for (String tag : List.of("first", "second")) {
+            channel.basicConsume("lenient", true, tag, false, true, null, new DefaultConsumer(channel));
+        }
+
+        assertThat(channel.consumerCount("lenient")).isEqualTo(2);
+    }
+
+    @Test
+    void shouldCloseAPublisherWithoutConfirmsOnlyIfTheNodeHasNoRoom() throws Exception {
+        Channel owner = channel(1);
+        Channel publisher = channel(2);
+        Map<String, Object> rejecting = Map.of("x-max-length", 5, "x-overflow", "reject-publish");
+        String temporary = owner.queueDeclare("", false, true, false, rejecting).getQueue();
+        for (String queue : List.of(temporary, durable(owner, "rejecting", rejecting))) {
+            for (int i = 0; i < 7; i++) {
+                publisher.basicPublish("", queue, null, new byte[1]);
+            }
+        }
+        assertThat(publisher.messageCount("rejecting")).isEqualTo(5);
+        owner.queuePurge(temporary);
+
+        assertThat(errorOf(() -> {
+                    for (int i = 0; i < 4; i++) {
+                        publisher.basicPublish("", temporary, null, new byte[BODY_BYTES_MAX]);
+                    }
+                    publisher.messageCount("rejecting");
+                }))
+                .startsWith("506");
     }
 
     @Test

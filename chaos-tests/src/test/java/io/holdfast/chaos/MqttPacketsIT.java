@@ -5,6 +5,7 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.QueueDeclaration;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -73,6 +75,17 @@ class MqttPacketsIT {
 
     private MqttDialogue v4(int node) throws IOException {
         return open(node).send("10 'MQTT 04 02 0000 '").expect("20 00 00");
+    }
+
+    @Test
+    void shouldEndTheConnectionIfItsTopicRefusesAMessageOfQosZero() throws IOException {
+        try (HoldfastClient client = cluster.connect()) {
+            client.exchanges()
+                    .declare(QueueDeclaration.of("full")
+                            .withArguments(Map.of("x-max-length", 0L, "x-overflow", "reject-publish")));
+        }
+
+        v5(1).send("30 'full [ ] =lost").expectStart("e0 89");
     }
 
     @Test

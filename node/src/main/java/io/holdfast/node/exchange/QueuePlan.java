@@ -94,7 +94,7 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
         GroupRow group = image.groups().get(existing.getLogged().getGroupId());
         if (group != null && QuorumQueues.holdFor(group.getConfig())) {
             DeclarationRules.checkEquivalent(
-                    QuorumQueues.withDefaults(existing.getDeclaration()), QuorumQueues.withDefaults(declaration));
+                    QuorumQueues.effective(existing.getDeclaration()), QuorumQueues.effective(declaration));
         } else {
             DeclarationRules.checkEquivalent(existing.getDeclaration(), declaration);
         }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the arguments of one declaration. Each method throws a {@link Refusal} that names an invalid argument. */
@@ -15,6 +16,7 @@ public final class Arguments {
     private final String owner;
     private final Map<String, TypedValue> values;
     private final Set<String> known = new HashSet<>();
+    private final Set<String> skipped = new HashSet<>();
 
     /** @param owner such as "queue 'orders'" */
     public Arguments(String owner, Map<String, TypedValue> values) {
@@ -69,6 +71,14 @@ public final class Arguments {
         return index;
     }
 
+    /** With such a value, the argument reads as absent and stays {@link #unread}. */
+    void skipIf(String name, Predicate<TypedValue> isWithoutEffect) {
+        TypedValue value = values.get(name);
+        if (value != null && isWithoutEffect.test(value)) {
+            skipped.add(name);
+        }
+    }
+
     /** Refuses each of these arguments. */
     public void refuse(List<String> names, String advice) {
         for (String name : names) {
@@ -91,6 +101,9 @@ public final class Arguments {
 
     /** Some clients send null for an argument that they do not set. */
     private @Nullable TypedValue get(String name) {
+        if (skipped.contains(name)) {
+            return null;
+        }
         known.add(name);
         TypedValue value = values.get(name);
         return TypedValues.NULL.equals(value) ? null : value;

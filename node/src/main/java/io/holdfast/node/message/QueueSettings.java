@@ -32,6 +32,8 @@ public record QueueSettings(
     public static final long MILLIS_MAX = 315_360_000_000L;
 
     private static final int PRIORITY_MAX = 255;
+    private static final List<String> LOCATORS =
+            List.of("client-local", "balanced", "min-masters", "random", "least-leaders");
     private static final List<String> OF_STREAMS =
             List.of("x-max-age", "x-stream-max-segment-size-bytes", "x-initial-cluster-size");
 
@@ -63,6 +65,7 @@ public record QueueSettings(
     }
 
     private static QueueSettings read(QueueDeclaration declaration, Arguments arguments) {
+        skipWhatRabbitMqIgnores(arguments);
         boolean isQuorum = arguments.choice("x-queue-type", List.of("classic", "quorum")) == 1;
         if (isQuorum && (!declaration.getDurable() || declaration.getExclusive() || declaration.getAutoDelete())) {
             throw arguments.invalid("x-queue-type", "a quorum queue is durable, and neither exclusive nor auto-delete");
@@ -108,6 +111,17 @@ public record QueueSettings(
                 .equals(declaration.getArgumentsMap().get("x-dead-letter-strategy"));
     }
 
+    /** RabbitMQ refuses the invalid values of all other arguments. */
+    private static void skipWhatRabbitMqIgnores(Arguments arguments) {
+        arguments.skipIf("x-queue-type", TypedValues.of("undefined")::equals);
+        arguments.skipIf(
+                "x-queue-master-locator",
+                value -> !LOCATORS.contains(value.getText().toStringUtf8()));
+        for (String name : List.of("x-delivery-limit", "x-consumer-timeout", "x-quorum-target-group-size")) {
+            arguments.skipIf(name, value -> TypedValues.integer(value) == null);
+        }
+    }
+
     private static @Nullable Duration millis(Arguments arguments, String name, long min) {
         Long millis = arguments.integer(name, min, MILLIS_MAX);
         return millis == null ? null : Duration.ofMillis(millis);
@@ -117,9 +131,8 @@ public record QueueSettings(
     private static void checkHints(Arguments arguments) {
         arguments.choice("x-queue-mode", List.of("default", "lazy"));
         arguments.integer("x-queue-version", 1, 2);
-        List<String> locators = List.of("client-local", "balanced", "min-masters", "random", "least-leaders");
-        arguments.choice("x-queue-master-locator", locators);
-        arguments.choice("x-queue-leader-locator", locators);
+        arguments.choice("x-queue-master-locator", LOCATORS);
+        arguments.choice("x-queue-leader-locator", LOCATORS);
         arguments.choice("x-dead-letter-strategy", List.of("at-most-once", "at-least-once"));
         for (String name : List.of(
                 "x-quorum-initial-group-size",

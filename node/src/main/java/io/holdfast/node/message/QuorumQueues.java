@@ -32,14 +32,22 @@ public final class QuorumQueues {
                 .refuse(OF_CLASSIC_QUEUES, "leave it out: only classic queues have this argument");
     }
 
-    public static QueueDeclaration withDefaults(QueueDeclaration declaration) {
-        return declaration
-                        .getArgumentsOrDefault(DELIVERY_LIMIT, TypedValues.NULL)
-                        .equals(TypedValues.NULL)
-                ? declaration.toBuilder()
-                        .putArguments(DELIVERY_LIMIT, TypedValues.of(DELIVERY_LIMIT_DEFAULT))
-                        .build()
-                : declaration;
+    /** With the default delivery limit, and without the arguments of classic queues, which a repeated declaration may have. */
+    public static QueueDeclaration effective(QueueDeclaration declaration) {
+        QueueDeclaration.Builder effective = declaration.toBuilder();
+        OF_CLASSIC_QUEUES.forEach(effective::removeArguments);
+        if (declaration.getArgumentsOrDefault(DELIVERY_LIMIT, TypedValues.NULL).equals(TypedValues.NULL)) {
+            effective.putArguments(DELIVERY_LIMIT, TypedValues.of(DELIVERY_LIMIT_DEFAULT));
+        }
+        return effective.build();
+    }
+
+    /** A quorum queue has no exclusive consumers. */
+    public static ConsumerTerms effective(ConsumerTerms terms, String queue) {
+        if (terms.isExclusive()) {
+            IgnoredArguments.log("exclusive", "a consumer of quorum queue", queue);
+        }
+        return new ConsumerTerms(terms.name(), false, terms.priority(), terms.credits());
     }
 
     /** @param deliveries this one included. The header counts only the earlier ones, and the first delivery has none */

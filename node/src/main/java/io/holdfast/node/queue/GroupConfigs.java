@@ -26,7 +26,7 @@ public final class GroupConfigs {
     /** With the default delays, a record is retried for 8 minutes. */
     private static final int FAILURES_MAX_DEFAULT = 10;
 
-    static final int FAILURES_MAX_MAX = 1000;
+    private static final int FAILURES_MAX_MAX = 1000;
     private static final int IN_FLIGHT_MAX_DEFAULT = 10_000;
     static final int IN_FLIGHT_MAX_MAX = 100_000;
 
@@ -63,7 +63,8 @@ public final class GroupConfigs {
                 Durations.toMillis(full.getLease()),
                 LEASE_TOTAL_MS_MAX));
         completeRetryDelays(config, full);
-        full.setFailuresMax(number("failures_max", config.getFailuresMax(), FAILURES_MAX_DEFAULT, FAILURES_MAX_MAX));
+        full.setFailuresMax(number(
+                "failures_max", config.getFailuresMax(), FAILURES_MAX_DEFAULT, failuresMaxMax(config.getPriority())));
         full.setInFlightMax(number("in_flight_max", config.getInFlightMax(), IN_FLIGHT_MAX_DEFAULT, IN_FLIGHT_MAX_MAX));
         full.setMemberInFlightMax(number("member_in_flight_max", config.getMemberInFlightMax(), 0, IN_FLIGHT_MAX_MAX));
         if (config.getOrder() == QueueOrder.UNRECOGNIZED) {
@@ -99,6 +100,11 @@ public final class GroupConfigs {
             throw Refusal.invalid("choose a retry_delay_max of at least " + delayMs + " ms, which is the retry_delay");
         }
         full.setRetryDelayMax(Durations.fromMillis(Math.max(delayMs, Durations.toMillis(longest))));
+    }
+
+    /** RabbitMQ lets a quorum queue have any delivery limit. */
+    static int failuresMaxMax(QueuePriority priority) {
+        return priority == QueuePriority.QUEUE_PRIORITY_QUORUM ? Integer.MAX_VALUE : FAILURES_MAX_MAX;
     }
 
     private static QueuePriority priority(QueuePriority given, QueueOrder order) {

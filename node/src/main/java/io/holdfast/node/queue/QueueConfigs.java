@@ -28,7 +28,18 @@ public record QueueConfigs(TopicConfig topic, QueueConfig group) {
 
     /** @throws Refusal if a queue group cannot have these settings */
     public static QueueConfigs of(String namespace, String queue, QueueSettings settings) {
+        return of(namespace, queue, settings, QueuePriority.QUEUE_PRIORITY_UNSPECIFIED);
+    }
+
+    /** For a queue with the rules of {@link QuorumQueues}. */
+    public static QueueConfigs ofQuorum(QueueDeclaration queue) {
+        QueueSettings settings = QueueSettings.of(QuorumQueues.effective(queue));
+        return of(queue.getNamespace(), queue.getName(), settings, QueuePriority.QUEUE_PRIORITY_QUORUM);
+    }
+
+    private static QueueConfigs of(String namespace, String queue, QueueSettings settings, QueuePriority priority) {
         QueueConfig.Builder group = QueueConfig.newBuilder()
+                .setPriority(priority)
                 .setInFlightMax(GroupConfigs.IN_FLIGHT_MAX_MAX)
                 .setExpireEagerly(true)
                 .setPriorityMax(settings.priorityMax());
@@ -56,17 +67,6 @@ public record QueueConfigs(TopicConfig topic, QueueConfig group) {
         return new QueueConfigs(TOPIC, GroupConfigs.complete(group.build()));
     }
 
-    /** For a queue with the rules of {@link QuorumQueues}. */
-    public static QueueConfigs ofQuorum(QueueDeclaration queue) {
-        QueueConfigs plain =
-                of(queue.getNamespace(), queue.getName(), QueueSettings.of(QuorumQueues.withDefaults(queue)));
-        return new QueueConfigs(
-                plain.topic,
-                plain.group.toBuilder()
-                        .setPriority(QueuePriority.QUEUE_PRIORITY_QUORUM)
-                        .build());
-    }
-
     /** The publisher's side sends refused messages to the dead-letter exchange, because they never reach the group. */
     private static void addLengthLimits(QueueSettings settings, QueueConfig.Builder group) {
         Long lengthMax = settings.lengthMax();
@@ -84,13 +84,14 @@ public record QueueConfigs(TopicConfig topic, QueueConfig group) {
 
     private static void addDeliveryLimit(QueueSettings settings, QueueConfig.Builder group) {
         Long limit = settings.deliveryLimit();
-        if (limit == null) {
+        int failuresMax = GroupConfigs.failuresMaxMax(group.getPriority());
+        if (limit == null || limit >= Integer.MAX_VALUE) {
             group.setUnlimitedFailures(true);
-        } else if (limit < GroupConfigs.FAILURES_MAX_MAX) {
+        } else if (limit < failuresMax) {
             group.setFailuresMax(limit.intValue() + 1);
         } else {
-            throw Refusal.invalid("choose an x-delivery-limit below " + GroupConfigs.FAILURES_MAX_MAX
-                    + ", or -1 for no limit: " + limit + " is too high");
+            throw Refusal.invalid("choose an x-delivery-limit below " + failuresMax + ", or -1 for no limit: " + limit
+                    + " is too high");
         }
     }
 }

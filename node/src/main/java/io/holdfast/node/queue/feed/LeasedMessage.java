@@ -51,7 +51,7 @@ public final class LeasedMessage implements HeldMessage {
     public synchronized Message message() {
         if (record != null) {
             Message stored = MessageRecords.toMessage(record, queue.name());
-            message = queue.showsDeliveryCount() ? QuorumQueues.withDeliveryCount(stored, delivered) : stored;
+            message = queue.hasQuorumRules() ? QuorumQueues.withDeliveryCount(stored, delivered) : stored;
             record = null;
         }
         Message read = message;

@@ -86,7 +86,12 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     @Override
     public CompletableFuture<QueueConsumer> consume(
             RequestContext context, DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver) {
-        return Serial.caught(() -> feed(queue).consume(name(queue), terms, receiver));
+        return Serial.caught(() -> {
+            QueueName name = name(queue);
+            return feed(queue)
+                    .consume(
+                            name, name.hasQuorumRules() ? QuorumQueues.effective(terms, name.name()) : terms, receiver);
+        });
     }
 
     @Override
