@@ -19,8 +19,10 @@ import io.holdfast.client.Message;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionSettings;
 import io.nats.client.Connection;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.io.IOException;
@@ -205,6 +207,26 @@ class DurableDestinationsIT {
         channel.queueUnbind("billing", SUBJECTS, "order.#");
 
         assertThat(channel.messageCount("billing")).isEqualTo(20_000);
+    }
+
+    @Test
+    void shouldRelayRecordsBehindAnOpenTransactionBeforeABindingEnds() throws Exception {
+        client.topics()
+                .create(
+                        "refunds",
+                        TopicConfig.builder().subjects(List.of("refund.>")).build());
+        bind("payouts", "refund.#", Map.of());
+        TransactionSettings soonAborted = new TransactionSettings("undecided", Duration.ofSeconds(4));
+        try (Producer undecided = client.newTransactionalProducer(soonAborted, ProducerSettings.DEFAULT);
+                Producer producer = client.newProducer()) {
+            producer.send(record("refunds", "refund.a", 0)).join();
+            undecided.beginTransaction().send(record("refunds", "refund.a", 1)).join();
+            producer.send(record("refunds", "refund.a", 2)).join();
+
+            channel.queueUnbind("payouts", SUBJECTS, "refund.#");
+
+            assertThat(drain("payouts")).containsExactly("refund.a=0", "refund.a=2");
+        }
     }
 
     @Test

@@ -93,6 +93,11 @@ public final class RelayTable implements ReplicatedTable {
         return first;
     }
 
+    /** The offset after the last one; 0 if there is none. */
+    long end() {
+        return ranges.isEmpty() ? 0 : ranges.lastKey();
+    }
+
     /** The first ranges from an offset on. */
     List<OffsetRange> from(long offset, int rangesMax) {
         List<OffsetRange> found = new ArrayList<>();

@@ -46,6 +46,11 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
         return replica().number(RelayTable.TYPE, RelayTable::first);
     }
 
+    /** The offset after the last unfinished record, which can lie behind an open transaction; 0 if there is none. */
+    public long end() {
+        return replica().ask(RelayTable.TYPE, RelayTable::end);
+    }
+
     /** The first unfinished ranges from an offset on. */
     public List<OffsetRange> unfinished(long from, int rangesMax) {
         return replica().ask(RelayTable.TYPE, table -> table.from(from, rangesMax));

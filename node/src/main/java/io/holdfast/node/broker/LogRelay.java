@@ -137,7 +137,8 @@ final class LogRelay implements AutoCloseable {
                 .thenComposeAsync(
                         ok -> replica.relay().isActive()
                                 ? replica.activate()
-                                        .thenCompose(open -> relay(replica).passed(replica.stableOffset()))
+                                        .thenCompose(open -> relay(replica)
+                                                .passed(replica.relay().end()))
                                 : CompletableFuture.completedFuture(null),
                         node.executor())
                 .thenApply(ok -> AwaitRelayResponse.getDefaultInstance())
