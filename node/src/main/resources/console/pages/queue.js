@@ -37,7 +37,14 @@ export default function open(page) {
     await (deadRecords() > 0 ? dead.load(signal) : dead.clear()); // the topic with them exists only then
   });
   const peek = page.every(3, async (signal) => {
-    ({ records } = await get(`${where}:peek`, { phases: phase, pageSize: PEEKED }, signal));
+    const found = [];
+    let pageToken = '';
+    do { // a page before the last can be short, or empty
+      const answer = await get(`${where}:peek`, { phases: phase, pageSize: PEEKED - found.length, pageToken }, signal);
+      found.push(...answer.records);
+      pageToken = answer.nextPageToken;
+    } while (pageToken && found.length < PEEKED);
+    records = found;
   });
   const reloadAll = () => { reload(); peek(); };
   const snapshots = new Snapshots(topic, name, () => { reloadAll(); listSnapshots(); });

@@ -1,6 +1,6 @@
 package io.holdfast.client;
 
-/** Whether a queue group leases records with a high priority first. It compares the next 20,000 records of a partition. */
+/** Whether a queue group leases records with a high priority first. If weighted or filtered, it compares the next 20,000 records of a partition. */
 public enum QueuePriority {
     IGNORED,
     /** No record is leased while there is one with a higher priority. */

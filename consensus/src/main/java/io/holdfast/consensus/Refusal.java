@@ -14,6 +14,9 @@ public final class Refusal extends RuntimeException {
     /** A fact of TOPIC_FULL: the batch is larger than the limit itself. */
     public static final String NEVER_FITS = "never_fits";
 
+    /** A fact of UNAVAILABLE: the leader has not read enough of a backlog to answer, and continues to read. */
+    public static final String SEARCHING = "searching";
+
     private static final long serialVersionUID = 1L;
 
     private final ErrorReason reason;

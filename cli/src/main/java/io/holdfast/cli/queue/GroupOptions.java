@@ -143,7 +143,7 @@ final class GroupOptions {
                 "weighted: of each priority, twice as many records are delivered as of the next lower one.",
                 "quorum: after two records with a priority above 4, wherever they are, the oldest record follows.",
                 "ignored: the priority does not matter.",
-                "The group compares the first 20,000 deliverable records of a partition. Not for keyed orders. Default: ignored."
+                "If weighted or filtered, the group compares the first 20,000 deliverable records of a partition. Not for keyed orders. Default: ignored."
             })
     @Nullable
     Priority priority;

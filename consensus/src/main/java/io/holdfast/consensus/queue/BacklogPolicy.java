@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOverflow;
 import io.holdfast.v1.QueuePriority;
@@ -16,6 +17,7 @@ import io.holdfast.v1.QueuePriority;
  * @param keepsDropped whether records that expire or overflow become dead letters
  * @param routesDead whether dead letters go to an exchange
  * @param priorityMax highest priority of a group that compares all its records; otherwise 0
+ * @param hasDefaultLevels whether such a group sets no highest priority, so that records have their {@link Priorities}
  * @param hasQuorumOrder see {@link QuorumOrder}
  */
 public record BacklogPolicy(
@@ -27,10 +29,14 @@ public record BacklogPolicy(
         boolean keepsDropped,
         boolean routesDead,
         int priorityMax,
+        boolean hasDefaultLevels,
         boolean hasQuorumOrder) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     public static BacklogPolicy of(QueueConfig config) {
+        boolean hasDefaultLevels = config.getPriority() == QueuePriority.QUEUE_PRIORITY_STRICT
+                && config.getPriorityMax() == 0
+                && !GroupFilter.of(config).isSelective();
         return new BacklogPolicy(
                 config.hasTtl() ? Durations.toMillis(config.getTtl()) : UNLIMITED,
                 config.getExpireEagerly() || config.hasTtl() || config.getDeadLetterDropped(),
@@ -39,7 +45,8 @@ public record BacklogPolicy(
                 config.getOverflow() == QueueOverflow.QUEUE_OVERFLOW_REFUSE_NEW,
                 config.getDeadLetterDropped(),
                 config.hasDeadLetterExchange(),
-                config.getPriorityMax(),
+                hasDefaultLevels ? Priorities.LEVELS - 1 : config.getPriorityMax(),
+                hasDefaultLevels,
                 config.getPriority() == QueuePriority.QUEUE_PRIORITY_QUORUM);
     }
 

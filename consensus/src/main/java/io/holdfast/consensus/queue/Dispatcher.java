@@ -88,6 +88,13 @@ final class Dispatcher {
                 .build();
     }
 
+    static Refusal searching() {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                "try again: the leader is still searching the backlog for the group's next records",
+                Map.of(Refusal.SEARCHING, "true"));
+    }
+
     static Refusal noSuchGroup() {
         return Refusal.of(ErrorReason.ERROR_REASON_GROUP_NOT_FOUND, "create the group first: it does not exist");
     }
@@ -102,7 +109,7 @@ final class Dispatcher {
         }
         if (policy.backlog().priorityMax() > 0) {
             List<StatusRange> best = sweeps.of(groupId, policy).priorities().best(max + SPARE_RECORDS, nowMs, endOfLog);
-            return best.isEmpty() // the index may not have come to the ready records yet
+            return best.isEmpty() // a full index may lack the ready records
                     ? look(groupId, policy, null, max, nowMs, endOfLog)
                     : select(groupId, policy, Matches.UNKNOWN, state -> Candidates.of(best));
         }

@@ -113,6 +113,13 @@ final class MatchSearch {
         return proceed(Candidates.LOOK_AHEAD_RECORDS, Candidates.LOOK_AHEAD_RECORDS);
     }
 
+    /** Whether the search has reached this offset, or knows as many matches as it keeps. */
+    boolean hasReached(long offset) {
+        long at = cursor.getAsLong();
+        Matches known = matches();
+        return known.until(at) >= offset || known.count(at) >= Candidates.LOOK_AHEAD_RECORDS;
+    }
+
     /** Ends the search after its current step. */
     void close() {
         isClosed = true;

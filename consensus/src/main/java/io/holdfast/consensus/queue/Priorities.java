@@ -43,7 +43,7 @@ final class Priorities implements PriorityOrder.Lookup {
         return chunk[place] - 1;
     }
 
-    private static int of(LogRecord record) {
+    static int of(LogRecord record) {
         for (RecordHeader header : record.headers()) {
             byte[] value = header.value();
             if (header.name().equals(HeaderNames.PRIORITY) && value != null && value.length == 1) {

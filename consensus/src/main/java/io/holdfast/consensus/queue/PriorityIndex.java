@@ -31,6 +31,7 @@ final class PriorityIndex {
 
     private final QueuePartition partition;
     private final long groupId;
+    private final BacklogPolicy policy;
     /** Records with a lower priority are left out. */
     private final int priorityMin;
 
@@ -44,6 +45,7 @@ final class PriorityIndex {
     PriorityIndex(QueuePartition partition, RecordCache.View records, long groupId, BacklogPolicy policy) {
         this.partition = partition;
         this.groupId = groupId;
+        this.policy = policy;
         priorityMin = policy.hasQuorumOrder() ? QuorumOrder.HIGH : 0;
         priorityMax = policy.hasQuorumOrder() ? QuorumOrder.HIGH : policy.priorityMax();
         scan = new RecordScan(records);
@@ -69,7 +71,10 @@ final class PriorityIndex {
         return blocks.size() < BLOCKS_MAX;
     }
 
-    private static int priority(LogRecord record) {
+    private int priority(LogRecord record) {
+        if (policy.hasDefaultLevels()) {
+            return Priorities.of(record);
+        }
         int ofAmqp = 0;
         for (RecordHeader header : record.headers()) {
             if (header.name().equals(HeaderNames.PRIORITY)) {
@@ -88,7 +93,8 @@ final class PriorityIndex {
         return number == null ? 0 : Math.max(0, number);
     }
 
-    /** The next deliverable records, in the order of delivery. Reads new records from disk. */
+    /** The next deliverable records, in the order of delivery. Reads new records from disk. With strict priorities, fails if
+     * one step is too short for them. */
     synchronized List<StatusRange> best(int max, long clockMs, long endOfLog) {
         Long floor = partition.ask(table -> {
             QueueState state = table.state(groupId);
@@ -97,7 +103,9 @@ final class PriorityIndex {
         if (floor == null) {
             return List.of();
         }
-        read(floor, endOfLog);
+        if (read(floor, endOfLog) && !policy.hasQuorumOrder()) {
+            throw Dispatcher.searching();
+        }
         return partition.ask(table -> {
             QueueState state = table.state(groupId);
             return state == null ? List.of() : best(state, max, clockMs, horizon(state, endOfLog));

@@ -113,7 +113,8 @@ public final class QueueCoordinator {
     // ---- requests of members
 
     /**
-     * Leases records to a member. Completes with an empty list if there are none for it.
+     * Leases records to a member. Completes with an empty list if there are none for it, and fails with {@link
+     * Refusal#SEARCHING} if the leader does not know that yet.
      *
      * @param early whether to wait for records that are currently being appended, which takes as long as one Raft entry
      */
@@ -132,15 +133,19 @@ public final class QueueCoordinator {
             requests.offer(acquire);
             return acquire.result();
         }
+        long endOfLog = partition.stableOffset();
         CompletableFuture<Void> searched =
                 policy.isPrioritized() ? search.proceed() : search.proceed(terms.recordsMax(), 1);
-        return searched.handle((ok, failure) -> failure).thenCompose(failure -> {
-            requests.offer(acquire); // records that were found earlier, and retries, do not depend on this search
-            return acquire.result()
-                    .thenCompose(leased -> failure == null || !leased.isEmpty()
-                            ? CompletableFuture.completedFuture(leased)
-                            : CompletableFuture.failedFuture(failure));
-        });
+        return searched.handle((ok, failure) ->
+                        failure != null || search.hasReached(endOfLog) ? failure : Dispatcher.searching())
+                .thenCompose(failure -> {
+                    requests.offer(
+                            acquire); // records that were found earlier, and retries, do not depend on this search
+                    return acquire.result()
+                            .thenCompose(leased -> failure == null || !leased.isEmpty()
+                                    ? CompletableFuture.completedFuture(leased)
+                                    : CompletableFuture.failedFuture(failure));
+                });
     }
 
     /**

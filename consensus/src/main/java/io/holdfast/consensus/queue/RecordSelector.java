@@ -195,7 +195,7 @@ final class RecordSelector {
 
     /** Whether a member that got nothing may get the records behind the expired ones, once those are settled. */
     boolean isWorthAnotherLook() {
-        return policy.backlog().expiresEagerly() && !expired.isEmpty();
+        return !expired.isEmpty();
     }
 
     BacklogPolicy backlog() {

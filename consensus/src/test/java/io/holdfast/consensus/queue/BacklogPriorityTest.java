@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import static io.holdfast.record.HeaderNames.AMQP_PRIORITY;
 import static io.holdfast.record.HeaderNames.PRIORITY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueuePriority;
@@ -62,5 +63,25 @@ class BacklogPriorityTest {
 
         assertThat(held).extracting(LeasedRecord::offset).containsExactly(2L, 3L);
         assertThat(group.state().floor()).isEqualTo(4);
+    }
+
+    @Test
+    void shouldDeliverNothingUntilItHasComparedAllRecords() {
+        group.append(25_000);
+        group.append(1, PRIORITY, 1);
+
+        assertThatThrownBy(() -> group.take(1)).hasMessageContaining("still searching");
+        assertThat(group.take(1)).containsExactly(25_000L);
+    }
+
+    @Test
+    void shouldCompareAllRecordsOfAStrictGroupWithoutAMaximum() {
+        group.config.clearPriorityMax().setPriority(QueuePriority.QUEUE_PRIORITY_STRICT);
+        group.append(25_000, PRIORITY, 3);
+        group.append(1);
+        group.append(1, PRIORITY, 5);
+        group.pass(50);
+
+        assertThat(group.take(3)).containsExactly(25_001L, 25_000L, 0L);
     }
 }

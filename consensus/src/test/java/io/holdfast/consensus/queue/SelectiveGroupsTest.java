@@ -18,7 +18,10 @@ import io.holdfast.v1.PartitionPurge;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
 import io.holdfast.v1.RecordPhase;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -297,5 +300,25 @@ class SelectiveGroupsTest {
         }
         assertThat(views.explain(GROUP, 3).getPhase()).isEqualTo(RecordPhase.RECORD_PHASE_LEASED);
         assertThat(views.explain(GROUP, 9).getExplanation(0)).contains("at most 1 undelivered");
+    }
+
+    @Test
+    void shouldNotAnswerThatThereIsNoRecordWhileItSearches() {
+        partition.searchStep = 10;
+        given(100, offset -> {
+            queues.timer.advance(Duration.ofMillis(100));
+            return offset == 99;
+        });
+        Deque<Runnable> tasks = new ArrayDeque<>();
+        QueueCoordinator stepwise = new QueueCoordinator(
+                partition, new QueueResources(queues, new RecordCache(1 << 20), tasks::add, queues.timer), () -> 0);
+
+        CompletableFuture<List<LeasedRecord>> leased =
+                stepwise.acquire(GROUP, "m", new AcquireTerms(1, 1000, 0), false);
+        while (!leased.isDone()) {
+            tasks.remove().run();
+        }
+
+        assertThatThrownBy(leased::join).hasMessageContaining("still searching");
     }
 }

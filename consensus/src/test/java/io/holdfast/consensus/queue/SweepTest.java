@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.util.Durations;
 import io.holdfast.internal.v1.DeadRecord;
+import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.Outcome;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -316,5 +317,15 @@ class SweepTest {
         assertThat(queues.coordinator.views().explain(GROUP, 1).getExplanationList())
                 .contains("Its time to live ends in 1m: the group then makes a dead letter of it.")
                 .anyMatch(line -> line.startsWith("The backlog is limited to 7 records."));
+    }
+
+    @Test
+    void shouldFindARecordBehindManyExpiredOnesWithoutSweeps() {
+        TestBacklog plain = new TestBacklog();
+        plain.append(3_000, HeaderNames.TTL_MS, 10);
+        plain.append(1);
+        plain.partition.wallMs += 5_000;
+
+        assertThat(plain.take(1)).containsExactly(3_000L);
     }
 }

@@ -47,6 +47,8 @@ final class QueueRouter {
     private static final long AWAIT_MS_MAX = 10_000;
 
     private static final long ACQUIRE_TIMEOUT_MS = 10_000;
+    /** How much longer than its wait a poll takes while a leader searches a backlog. */
+    private static final long SEARCH_MS_MAX = 5_000;
 
     private final ClusterState state;
     private final LocalLeases leases;
@@ -196,8 +198,16 @@ final class QueueRouter {
                             GroupId.ofPartition(group.getTopicId(), one.getPartition()),
                             refusal(one.getError())))
                     .findFirst();
+            Optional<ItemError> search = failures.stream()
+                    .map(PartitionFailure::getError)
+                    .filter(error -> error.containsMetadata(Refusal.SEARCHING))
+                    .findFirst();
             if (lasting != null) {
                 result.completeExceptionally(refusal(lasting));
+            } else if (search.isPresent() && leftMs > -SEARCH_MS_MAX) {
+                timer.schedule(this, TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
+            } else if (search.isPresent()) {
+                result.completeExceptionally(refusal(search.get()));
             } else if (leftMs <= PAUSE_MS && damage.isPresent()) { // an empty answer would say that no record is ready
                 result.completeExceptionally(damage.get());
             } else if (leftMs <= PAUSE_MS && answered == 0 && !failures.isEmpty()) {
