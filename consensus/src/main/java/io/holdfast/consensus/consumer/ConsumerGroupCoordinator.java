@@ -208,15 +208,12 @@ public final class ConsumerGroupCoordinator {
     public CompletableFuture<Void> changeInterest(String group, Set<Long> addedTopicIds, Set<Long> removedTopicIds) {
         return commands.change(table -> {
                     ConsumerGroupState state = table.state(group);
-                    if (state == null) {
-                        throw ConsumerGroupViews.notFound(group);
-                    }
+                    Set<Long> known = state == null ? Set.of() : state.interest();
                     return GroupCommands.operation(group)
                             .setInterest(ConsumerGroupInterest.newBuilder()
                                     .addAllAddedTopicIds(addedTopicIds)
                                     .addAllRemovedTopicIds(Sets.filter(
-                                            state.interest(),
-                                            id -> removedTopicIds.contains(id) || topics.isDeleted(id))))
+                                            known, id -> removedTopicIds.contains(id) || topics.isDeleted(id))))
                             .build();
                 })
                 .thenAccept(result -> check(group, result));
