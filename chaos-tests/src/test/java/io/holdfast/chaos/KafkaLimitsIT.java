@@ -1,10 +1,14 @@
 package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.Position;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
+import io.holdfast.client.SettledRetention;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.DescribeProducerRequest;
 import io.holdfast.v1.LogServiceGrpc;
@@ -13,6 +17,7 @@ import io.holdfast.v1.ReadFormat;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -57,6 +62,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -285,6 +291,37 @@ class KafkaLimitsIT extends KafkaCluster {
                 "all records",
                 TestCluster.PATIENCE,
                 () -> client.topics().offsets("unconfirmed", Position.latest()).equals(List.of(500L)));
+    }
+
+    @Test
+    void shouldCloseTheConnectionIfItRefusesABatchThatWantsNoAnswer() throws Exception {
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(VERSION, produceRequest("missing", batch()).setAcks((short) 0));
+
+            assertThatThrownBy(socket::receiveFrame).isInstanceOf(EOFException.class);
+        }
+    }
+
+    @Test
+    void shouldKeepRecordsForAShareGroupBeforeItsFirstFetch() throws Exception {
+        client.topics()
+                .create(
+                        "awaited",
+                        TopicConfig.builder().settled(SettledRetention.INTEREST).build());
+        client.consumerGroups()
+                .create("sharers", ConsumerGroupConfig.builder().build()); // gives the name a coordinator
+
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            socket.send(
+                    (short) 1,
+                    new ShareGroupHeartbeatRequestData()
+                            .setGroupId("sharers")
+                            .setMemberId("member")
+                            .setSubscribedTopicNames(List.of("awaited")));
+            socket.receiveFrame();
+        }
+
+        assertThat(client.queueGroups().list("awaited")).hasSize(1);
     }
 
     private static ByteBuffer batch() {

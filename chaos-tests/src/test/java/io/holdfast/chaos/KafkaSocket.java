@@ -7,13 +7,13 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/** A connection to Kafka's port, for tests that decide themselves which requests are sent when. Only for versions without tagged fields. */
+/** A connection to Kafka's port, for tests that decide themselves which requests are sent when. It decodes only responses without tagged fields. */
 record KafkaSocket(SocketChannel channel) implements AutoCloseable {
-    private static final short HEADER_VERSION = 1;
 
     static KafkaSocket to(RunningCluster cluster, int nodeId) throws IOException {
         HostAndPort address = HostAndPort.fromString(cluster.kafkaAddress(nodeId));
@@ -30,10 +30,11 @@ record KafkaSocket(SocketChannel channel) implements AutoCloseable {
                 .setCorrelationId(correlationId)
                 .setClientId(clientId);
         ObjectSerializationCache cache = new ObjectSerializationCache();
-        int size = header.size(cache, HEADER_VERSION) + body.size(cache, version);
+        short headerVersion = ApiKeys.forId(body.apiKey()).requestHeaderVersion(version);
+        int size = header.size(cache, headerVersion) + body.size(cache, version);
         ByteBufferAccessor out = new ByteBufferAccessor(ByteBuffer.allocate(Integer.BYTES + size));
         out.writeInt(size);
-        header.write(out, cache, HEADER_VERSION);
+        header.write(out, cache, headerVersion);
         body.write(out, cache, version);
         out.flip();
         return out.buffer();

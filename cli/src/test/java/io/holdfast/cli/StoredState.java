@@ -83,6 +83,9 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         client.consumerGroups().seek("billing", List.of(new SeekTarget("orders", 0, Position.offset(7))));
         client.security().createUser("alice", "a long password", List.of("staff"));
         client.security().grant(List.of(PERMISSION));
+        if (level >= 3) {
+            new StoredKafkaReaders(client, kafka).write();
+        }
         if (level >= 2) {
             writeLevel2();
             writeSubjects();
@@ -228,6 +231,10 @@ record StoredState(int level, HoldfastClient client, String kafka) {
 
     /** Checks what only a data directory contains. */
     void assertLeasesAndUsers() throws ExecutionException, InterruptedException {
+        new StoredKafkaReaders(client, kafka).assertFindsOrdersByTime();
+        if (level >= 3) {
+            new StoredKafkaReaders(client, kafka).assertKept();
+        }
         // The lease and the delay may have ended since the fixture was written. Their history stays.
         assertThat(explain(2).lastFailure()).isEqualTo("server is busy");
         assertThat(explain(3).deliveryCount()).isEqualTo(1);
