@@ -186,6 +186,7 @@ sessions:
 
 live:
   # Number of subscriptions to subjects on this node. Each takes about 300 bytes of heap, besides its connection.
+  # One of MQTT takes about 1 KiB.
   subscriptions: 200000
   # Live messages that wait for one connection or stream, and for all of them together. A subscriber that is further behind
   # loses messages. When the second limit is near, the subscribers that are furthest behind lose messages first.

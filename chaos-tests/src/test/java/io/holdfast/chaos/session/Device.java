@@ -203,6 +203,19 @@ public final class Device implements AutoCloseable {
         }
     }
 
+    /** Sends all at once, each with the next of the levels of QoS. Returns when the node has acknowledged all. */
+    void publishMixed(List<Integer> levels, List<String> messages) throws IOException {
+        for (int i = 0; i < messages.size(); i++) {
+            send(++lastPacketId, levels.get(i % levels.size()), false, messages.get(i), MqttProperties.NO_PROPERTIES);
+        }
+        for (int i = 0; i < messages.size(); i++) {
+            int qos = levels.get(i % levels.size());
+            if (qos > 0) {
+                assertThat(code(await(qos == 1 ? PUBACK : PUBREC))).isZero();
+            }
+        }
+    }
+
     /** At QoS 1. Returns the reason code. */
     public int tryToPublish(String message, boolean retain, MqttProperties properties) throws IOException {
         send(++lastPacketId, 1, retain, message, properties);

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What subscribers of MQTT get, on three nodes. A last message shows that nothing else has come before it. Live messages may be lost between
- * nodes, so the tests that expect them have both clients on one node.
+ * nodes, so the tests that expect them mostly have both clients on one node.
  */
 class MqttDeliveryIT {
     private static final int KEPT = 3_600;
@@ -107,6 +107,61 @@ class MqttDeliveryIT {
         assertThat(client.sessions().describe("thousands").subscriptions()).hasSize(1_500);
         try (Device second = connect(2, "thousands", KEPT, 1)) {
             assertThat(second.take(3)).containsExactly("thousands/900=b", "thousands/2999=c", "thousands/2500=d");
+        }
+    }
+
+    @Test
+    void shouldKeepTheOrderOfANameAcrossAllQos() throws IOException {
+        List<String> values =
+                IntStream.range(0, 36).mapToObj(i -> "mixed/a=" + i).toList();
+        try (Device publisher = connect(1, "mixed-publisher", KEPT, 10);
+                Device slow = connect(1, "mixed-slow", 0, 1);
+                Device remote = connect(2, "mixed-remote", KEPT, 100);
+                Device live = connect(3, "mixed-live", 0, 1)) {
+            slow.subscribe("mixed/#", 1);
+            remote.subscribe("mixed/#", 2);
+            live.subscribe("mixed/#", 0);
+
+            publisher.publishMixed(List.of(1, 0, 2, 0, 1, 2), values);
+
+            assertThat(slow.take(values.size())).isEqualTo(values);
+            assertThat(live.take(values.size())).isEqualTo(values);
+            for (String value : values) {
+                assertThat(remote.next().text()).isEqualTo(value);
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepTheOrderOfWaitingAndLiveMessagesAfterAnAbsence() throws IOException {
+        try (Device publisher = connect(1, "absent-publisher", 0, 10)) {
+            try (Device first = connect(2, "absent", KEPT, 1)) {
+                first.subscribe("absent/#", 1);
+                first.leave();
+            }
+            publisher.publish(1, "absent/a=1", "absent/a=2");
+            try (Device second = connect(1, "absent", KEPT, 1)) {
+                publisher.publishMixed(List.of(0, 1), List.of("absent/a=3", "absent/a=4"));
+
+                assertThat(second.take(4)).containsExactly("absent/a=1", "absent/a=2", "absent/a=3", "absent/a=4");
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepTheOrderOfRetainedAndLiveMessages() throws IOException {
+        try (Device publisher = connect(1, "shelf-publisher", 0, 10);
+                Device subscriber = connect(1, "shelf", 0, 1)) {
+            publisher.publish(1, true, List.of("shelf/a=old", "shelf/b=old"));
+            subscriber.subscribe("shelf/#", 1);
+
+            publisher.publishMixed(List.of(0, 1), List.of("shelf/b=new", "shelf/c=last"));
+
+            List<String> got = new ArrayList<>();
+            while (!got.contains("shelf/c=last")) {
+                got.addAll(subscriber.take(1));
+            }
+            assertThat(got).endsWith("shelf/b=new", "shelf/c=last");
         }
     }
 

@@ -16,6 +16,7 @@ import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Sequence;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders.ConnectBuilder;
+import io.netty.handler.codec.mqtt.MqttProperties;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +136,7 @@ class SessionStoreIT {
     }
 
     @Test
-    void shouldFreeThePacketIdOfAMessageThatItsTopicRefuses() throws IOException {
+    void shouldFreeThePacketIdAndRetainNothingOfAMessageThatItsTopicRefuses() throws IOException {
         Home.create(
                 cluster,
                 client,
@@ -143,6 +144,7 @@ class SessionStoreIT {
                 TopicConfig.builder().retainBytes(1 << 20).rejectWhenFull(true));
         Home home = home("roomy");
         try (Device device = connect(1, Device.named("full", 3600))) {
+            device.publish(1, true, List.of("full/a=accepted"));
             int code = 0;
             // A partition notices only at intervals that it is full.
             long deadline = System.nanoTime() + RunningCluster.PATIENCE.toNanos();
@@ -155,6 +157,13 @@ class SessionStoreIT {
 
             assertThat(code).isEqualTo(QUOTA_EXCEEDED);
             assertThat(device.handOver(1, "roomy/a=next")).isZero();
+            for (String refused : List.of("full/a=refused", "full/a=", "full/b=refused")) {
+                assertThat(device.tryToPublish(refused, true, MqttProperties.NO_PROPERTIES))
+                        .isEqualTo(QUOTA_EXCEEDED);
+            }
+            assertThat(client.retained().list("full.>", "", 0).messages())
+                    .map(retained -> retained.message().text())
+                    .containsExactly("accepted");
         }
         assertThat(home.values()).containsExactly("next");
     }

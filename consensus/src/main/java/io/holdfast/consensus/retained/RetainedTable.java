@@ -1,5 +1,6 @@
 package io.holdfast.consensus.retained;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
@@ -17,6 +18,7 @@ import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,9 @@ public final class RetainedTable implements ReplicatedTable {
     private static final int REMOVALS_MIN = 256;
 
     private final RetainedRows rows;
+    /** Every partition has this table, and only one needs them. */
+    private final Supplier<ReplacedRows> replaced = Suppliers.memoize(ReplacedRows::new);
+
     private RetainedTableRow head;
     private long lastIndex = -1;
     private int commandInEntry;
@@ -90,6 +95,10 @@ public final class RetainedTable implements ReplicatedTable {
     /** What the rows count for the limit. */
     long bytes() {
         return head.getBytes();
+    }
+
+    public ReplacedRows replaced() {
+        return replaced.get();
     }
 
     RetainedRows rows() {
@@ -146,6 +155,9 @@ public final class RetainedTable implements ReplicatedTable {
             String subject = change.getSubject();
             RetainedRows.Change earlier = changes.get(subject);
             RetainedRow old = earlier == null ? rows.get(subject) : earlier.after();
+            if (change.hasWithdraws()) {
+                return withdraw(change, old);
+            }
             RetainedRow wanted = change.getRow().getRetainMs() == 0
                     ? change.getRow().toBuilder().setRetainMs(nowMs).build()
                     : change.getRow();
@@ -153,6 +165,9 @@ public final class RetainedTable implements ReplicatedTable {
             if ((hadMessage && change.getIfAbsent())
                     || (old != null && (isLate(wanted, old) || isOvertaken(wanted, old)))) {
                 return RetainResult.RETAIN_RESULT_UNCHANGED;
+            }
+            if (wanted.hasWriter()) {
+                replaced().add(wanted.getWriter(), old);
             }
             if (!hasMessage(wanted, nowMs)) {
                 RetainedRow trace = RetainedRow.newBuilder()
@@ -167,6 +182,14 @@ public final class RetainedTable implements ReplicatedTable {
                 return RetainResult.RETAIN_RESULT_FULL;
             }
             replace(subject, old, wanted);
+            return RetainResult.RETAIN_RESULT_CHANGED;
+        }
+
+        private RetainResult withdraw(RetainChange change, @Nullable RetainedRow old) {
+            if (old == null || !old.hasWriter() || !old.getWriter().equals(change.getWithdraws())) {
+                return RetainResult.RETAIN_RESULT_UNCHANGED;
+            }
+            replace(change.getSubject(), old, change.hasRow() ? change.getRow() : null);
             return RetainResult.RETAIN_RESULT_CHANGED;
         }
 

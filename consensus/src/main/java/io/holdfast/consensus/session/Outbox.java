@@ -4,6 +4,7 @@ import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
 import io.holdfast.internal.v1.OutboxRow;
 import io.holdfast.internal.v1.Shipment;
+import io.holdfast.internal.v1.WaitingWill;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -103,6 +104,37 @@ final class Outbox {
     /** The number of a client's last will in the outbox; 0 if there is none. */
     long lastWill(String clientId) {
         return wills.containsKey(clientId) ? wills.get(clientId).last() : 0;
+    }
+
+    /** The last will of a client for each subject. */
+    Collection<WaitingWill> willsOf(String clientId) {
+        Map<String, WaitingWill> bySubject = new HashMap<>();
+        for (long number : wills.get(clientId)) {
+            String subject = Objects.requireNonNull(messages.get(number))
+                    .getMessage()
+                    .getRecord()
+                    .getSubject();
+            bySubject.put(
+                    subject,
+                    WaitingWill.newBuilder()
+                            .setClientId(clientId)
+                            .setSubject(subject)
+                            .setNumber(number)
+                            .build());
+        }
+        return bySubject.values();
+    }
+
+    /** Returns false unless the will waits. */
+    boolean markRetained(long number) {
+        if (!isWaiting(number)) {
+            return false;
+        }
+        OutboxRow.Builder will = remove(number).toBuilder();
+        will.getMessageBuilder().clearRetain().clearRetainOnce();
+        load(will.build());
+        dirty.add(number);
+        return true;
     }
 
     /** The oldest first. */

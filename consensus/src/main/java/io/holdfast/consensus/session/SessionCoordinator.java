@@ -93,6 +93,9 @@ public final class SessionCoordinator {
             SessionBatch batch = steps.get(s).getBatch();
             List<SessionAnswer> answers = to.getResults(s).getAnswersList();
             for (int i = 0; i < Math.min(answers.size(), batch.getOperationsCount()); i++) {
+                if (batch.getOperations(i).hasClaim()) {
+                    to.addAllWills(table.outbox.willsOf(batch.getOperations(i).getClientId()));
+                }
                 if (batch.getOperations(i).hasClaim() && answers.get(i).getExisted()) {
                     SessionRow row = table.rows.get(batch.getOperations(i).getClientId());
                     if (row != null && row.getEpoch() == answers.get(i).getEpoch()) {

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,6 +116,7 @@ final class SessionRules {
                 .setConnectMs(nowMs)
                 .clearDisconnectMs()
                 .clearTurnedBack()
+                .setRepeatsRefused(claim.getRepeatsRefused())
                 .setExpirySeconds(claim.getExpirySeconds());
         rows.put((claim.hasWill() ? row.setWill(claim.getWill()) : row.clearWill()).build());
         return answer(SESSION_VERDICT_DONE)
@@ -225,8 +227,23 @@ final class SessionRules {
     void refused(OutboxRow message) {
         SessionRow row = rows.get(message.getClientId());
         if (row != null && hasReceived(row, message.getPacketId(), message.getNumber())) {
-            forget(row, indexOf(row, message.getPacketId()));
+            forget(
+                    row.getRepeatsRefused()
+                            ? row.toBuilder().setTurnedBack(true).build()
+                            : row,
+                    indexOf(row, message.getPacketId()));
+            if (row.getRepeatsRefused()) {
+                turnBack(laterOfClient(message));
+            }
         }
+    }
+
+    private Set<Long> laterOfClient(OutboxRow message) {
+        return outbox.waiting().stream()
+                .filter(one -> one.getNumber() > message.getNumber()
+                        && one.getClientId().equals(message.getClientId()))
+                .map(OutboxRow::getNumber)
+                .collect(Collectors.toSet());
     }
 
     /** See {@link TurnBack}. */

@@ -102,6 +102,7 @@ public final class SessionTable implements ReplicatedTable {
                 rules.turnBack(Set.copyOf(step.getTurnBack().getMessagesList()));
                 yield doneIf(true);
             }
+            case RETAINED -> doneIf(outbox.markRetained(step.getRetained()));
             case STEP_NOT_SET -> throw new IOException("a shard of sessions has a step of a newer Holdfast version");
         };
     }

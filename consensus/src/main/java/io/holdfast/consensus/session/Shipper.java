@@ -131,6 +131,11 @@ final class Shipper {
         });
         List<SessionStep> steps = new ArrayList<>();
         for (OutboxRow message : contents.waiting) {
+            if (message.getMessage().getRetainOnce() && isRetained(term, message, plan)) {
+                steps.add(SessionStep.newBuilder()
+                        .setRetained(message.getNumber())
+                        .build());
+            }
             if (!plan.isHeldBack(message) && !place(term, message, plan)) {
                 steps.add(
                         SessionStep.newBuilder().setRefuse(message.getNumber()).build());
@@ -158,18 +163,36 @@ final class Shipper {
         return Optional.of(SessionStep.newBuilder().setTurnBack(step).build());
     }
 
-    /** Returns false if the message is refused. */
-    private boolean place(Term term, OutboxRow message, ShipmentPlan plan) {
-        CompletableFuture<@Nullable TopicRow> home = term.homes.get(message.getNumber());
-        boolean isFirstLook = home == null;
-        if (home == null) {
-            home = parts.destinations().home(message.getMessage());
-            term.homes.put(message.getNumber(), home);
-        }
+    /** The search for its home retains a will. That does not wait for earlier messages, or it could undo much later changes. */
+    private boolean isRetained(Term term, OutboxRow will, ShipmentPlan plan) {
+        CompletableFuture<@Nullable TopicRow> home = home(term, will);
         if (!home.isDone()) {
-            if (isFirstLook) {
+            plan.holdBack(will);
+            return false;
+        }
+        boolean isRefused = home.handle(
+                        (topic, failure) -> failure != null && !Sending.isTemporary(Sending.refusal(failure)))
+                .join();
+        if (plan.isHeldBack(will) && !isRefused) {
+            term.homes.remove(will.getNumber()); // it can change while the will waits
+        }
+        return !home.isCompletedExceptionally();
+    }
+
+    private CompletableFuture<@Nullable TopicRow> home(Term term, OutboxRow message) {
+        return term.homes.computeIfAbsent(message.getNumber(), first -> {
+            CompletableFuture<@Nullable TopicRow> home = parts.destinations().home(message.getMessage());
+            if (!home.isDone()) {
                 home.thenRun(this::look);
             }
+            return home;
+        });
+    }
+
+    /** Returns false if the message is refused. */
+    private boolean place(Term term, OutboxRow message, ShipmentPlan plan) {
+        CompletableFuture<@Nullable TopicRow> home = home(term, message);
+        if (!home.isDone()) {
             plan.holdBack(message);
             return true;
         }

@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.SessionOperation;
 import io.holdfast.internal.v1.SessionStep;
 import io.holdfast.internal.v1.SessionStepResult;
 import io.holdfast.internal.v1.SessionVerdict;
+import io.holdfast.internal.v1.StoredWill;
 import io.holdfast.internal.v1.WriteSessionsResponse;
 import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
@@ -75,6 +76,36 @@ class ShipperTest {
         pass(2);
 
         assertThat(topic.stored.get("a")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void shouldTurnBackWhatFollowsARefusedMessageThatItsClientRepeats() {
+        long epoch = run(Steps.of("a", 0).setClaim(Steps.claim(600).setRepeatsRefused(true)))
+                .getEpoch();
+        offer(epoch, List.of("1", "2!", "3"));
+
+        topic.downFor = null;
+        pass(3);
+
+        assertThat(topic.stored.get("a")).containsExactly("1");
+        assertThat(receive("a", epoch, 4, "4")).isEqualTo(SESSION_VERDICT_OUTBOX_FULL);
+    }
+
+    @Test
+    void shouldRetainAWillAtOnceAndOnlyOnceWhileItWaitsForItsTopic() {
+        StoredWill.Builder will = Steps.will("a", "gone", 0);
+        will.getMessageBuilder().setRetain(true).setRetainOnce(true);
+        offer(run(Steps.of("a", 0).setClaim(Steps.claim(600).setWill(will))).getEpoch(), List.of("1"));
+        connect("a");
+        pass(2);
+        assertThat(topic.retained).containsExactly("gone");
+
+        topic.keysVersion++;
+        topic.downFor = null;
+        pass(5);
+
+        assertThat(topic.stored.get("a")).containsExactly("1", "gone");
+        assertThat(topic.retained).containsExactly("gone");
     }
 
     private long connect(String clientId) {

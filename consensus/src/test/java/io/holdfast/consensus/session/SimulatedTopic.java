@@ -11,6 +11,7 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Sequence;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ final class SimulatedTopic implements Destinations {
     final ListMultimap<String, String> stored = ArrayListMultimap.create();
 
     final Set<String> announced = new HashSet<>();
+    final List<String> retained = new ArrayList<>();
     boolean isFull;
     long keysVersion = 1;
 
@@ -40,6 +42,9 @@ final class SimulatedTopic implements Destinations {
 
     @Override
     public CompletableFuture<@Nullable TopicRow> home(SessionMessage message) {
+        if (message.getRetain()) {
+            retained.add(message.getRecord().getValue().toStringUtf8());
+        }
         PartitionAssignment keys =
                 PartitionAssignment.newBuilder().setKeysVersion(keysVersion).build();
         TopicRow row = TopicRow.newBuilder()

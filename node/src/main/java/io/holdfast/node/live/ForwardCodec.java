@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * home       text; optional
  * groups     count and texts, then count and ids of the tried nodes; optional
  * request    8 bytes, then copies; optional
+ * place      id of the topic, partition, offset; optional
  * record     timestamp, key bytes, value bytes, count of headers, each a text and bytes
  * </pre>
  */
@@ -35,6 +36,7 @@ final class ForwardCodec {
     private static final int HOME = 1 << 6;
     private static final int GROUPS = 1 << 7;
     private static final int REQUEST = 1 << 8;
+    private static final int PLACE = 1 << 9;
 
     private static final Kind[] KINDS = Kind.values();
     private static final Origin[] ORIGINS = Origin.values();
@@ -76,13 +78,15 @@ final class ForwardCodec {
         boolean hasSubject = !message.subject().equals(before);
         Subject replyTo = message.replyTo();
         String home = message.home();
+        LogPlace place = message.place();
         out.writeUInt32NoTag(forward.kind().ordinal()
                 | (message.origin().ordinal() << 2)
                 | (hasSubject ? SUBJECT : 0)
                 | (replyTo != null ? REPLY_TO : 0)
                 | (home != null ? HOME : 0)
                 | (forward.groups().isEmpty() ? 0 : GROUPS)
-                | (forward.request() != 0 ? REQUEST : 0));
+                | (forward.request() != 0 ? REQUEST : 0)
+                | (place != null ? PLACE : 0));
         if (hasSubject) {
             out.writeStringNoTag(message.subject().toString());
         }
@@ -105,6 +109,11 @@ final class ForwardCodec {
         if (forward.request() != 0) {
             out.writeFixed64NoTag(forward.request());
             out.writeUInt32NoTag(forward.copies());
+        }
+        if (place != null) {
+            out.writeUInt64NoTag(place.topicId());
+            out.writeUInt32NoTag(place.partition());
+            out.writeUInt64NoTag(place.offset());
         }
         write(message.record(), out);
     }
@@ -149,7 +158,7 @@ final class ForwardCodec {
         int kind = flags & 3;
         int origin = (flags >> 2) & 3;
         Subject subject = (flags & SUBJECT) != 0 ? Subject.parse(in.readString()) : before;
-        if (subject == null || kind >= KINDS.length || origin >= ORIGINS.length || flags >= REQUEST << 1) {
+        if (subject == null || kind >= KINDS.length || origin >= ORIGINS.length || flags >= PLACE << 1) {
             throw new IllegalArgumentException("a message has the invalid flags " + flags);
         }
         Subject replyTo = (flags & REPLY_TO) != 0 ? Subject.parse(in.readString()) : null;
@@ -168,7 +177,8 @@ final class ForwardCodec {
         }
         long request = (flags & REQUEST) != 0 ? in.readFixed64() : 0;
         int copies = (flags & REQUEST) != 0 ? in.readUInt32() : 0;
-        LiveMessage message = new LiveMessage(subject, replyTo, readRecord(in), home, ORIGINS[origin]);
+        LogPlace place = (flags & PLACE) != 0 ? new LogPlace(in.readUInt64(), in.readUInt32(), in.readUInt64()) : null;
+        LiveMessage message = new LiveMessage(subject, replyTo, readRecord(in), home, ORIGINS[origin], place);
         return new Forward(KINDS[kind], message, groups, tried, request, copies);
     }
 

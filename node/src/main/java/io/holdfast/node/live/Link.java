@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,6 +49,7 @@ final class Link {
 
     private final Queue<Forward> queue = new ConcurrentLinkedQueue<>();
     private final Queue<SentChanges> unconfirmed = new ConcurrentLinkedQueue<>();
+    private final Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
     private final AtomicLong bufferedBytes = new AtomicLong();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     /** A batch must be sent even if it has neither changes nor messages. */
@@ -75,6 +77,8 @@ final class Link {
     private record Sent(long messagesUntil, int messages, long bytes) {}
 
     private record SentChanges(long until, long bytes) {}
+
+    private record Receipt(long messagesUntil, CompletableFuture<Void> arrived) {}
 
     private record Behind(SubjectFilter filter, int pauseMs) {}
 
@@ -106,6 +110,31 @@ final class Link {
         schedule();
     }
 
+    /** Completes when the other node has delivered the messages so far, or the link has closed. */
+    CompletableFuture<Void> delivered() {
+        Receipt receipt;
+        synchronized (this) {
+            long until = sentMessages + queue.size();
+            if (until <= acknowledgedMessages) {
+                return CompletableFuture.completedFuture(null);
+            }
+            receipt = new Receipt(until, new CompletableFuture<>());
+            receipts.add(receipt);
+        }
+        heartbeat();
+        completeReceipts();
+        return receipt.arrived;
+    }
+
+    private void completeReceipts() {
+        for (Receipt first = receipts.peek();
+                first != null && (isClosed || first.messagesUntil <= acknowledgedMessages);
+                first = receipts.peek()) {
+            receipts.remove(first);
+            first.arrived.complete(null);
+        }
+    }
+
     boolean isBehind() {
         return bufferedBytes.get() > WINDOW_BYTES;
     }
@@ -124,6 +153,7 @@ final class Link {
             acknowledgedMessages = messages;
             progressNanos = nanos.getAsLong();
             schedule();
+            completeReceipts();
         }
     }
 
@@ -169,6 +199,7 @@ final class Link {
         isClosed = true;
         interests.close();
         schedule();
+        completeReceipts();
     }
 
     private void schedule() {
@@ -206,8 +237,10 @@ final class Link {
         if (!isBatchDue.getAndSet(false) && changes == null && forwards.isEmpty()) {
             return;
         }
-        LinkBatch.Builder batch =
-                LinkBatch.newBuilder().setConfirmedChanges(appliedChanges).setReceivedMessages(receivedMessages);
+        LinkBatch.Builder batch = LinkBatch.newBuilder()
+                .setConfirmedChanges(appliedChanges)
+                .setReceivedMessages(receivedMessages)
+                .setWantsReceipt(!receipts.isEmpty());
         if (changes != null) {
             count(changes);
             batch.addAllChanges(sendAllButLast(changes.list())).setChangesUntil(changes.until());

@@ -121,6 +121,14 @@ public final class LiveBus {
     }
 
     /**
+     * Completes when the nodes that keep up have delivered the messages so far, and after 1 s at the latest. It never fails. Nodes below feature
+     * level 3 answer only with their next heartbeat.
+     */
+    public CompletableFuture<Void> delivered() {
+        return peers.delivered();
+    }
+
+    /**
      * Delivers a message on the calling thread. If it has a reply subject and no home, and no subscriber takes it, the subscriptions of
      * the reply subject on this node get {@link LiveReceiver#noResponders}: during this call, or when the other nodes have answered.
      *

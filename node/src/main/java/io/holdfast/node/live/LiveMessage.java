@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param record its headers do not repeat the subject and {@code replyTo}
  * @param home the topic that stores it; null if there is none, or the router has not looked yet
+ * @param place in its home; null unless it was stored before it was delivered. Nodes below feature level 3 cannot read it
  */
 public record LiveMessage(
         Subject subject,
         @Nullable Subject replyTo,
         LogRecord record,
         @Nullable String home,
-        Origin origin) {
+        Origin origin,
+        @Nullable LogPlace place) {
 
     /** How a message has reached the router. The order is part of the format between nodes. */
     public enum Origin {
@@ -30,5 +32,14 @@ public record LiveMessage(
     /** A message that a client publishes. */
     public LiveMessage(Subject subject, @Nullable Subject replyTo, LogRecord record) {
         this(subject, replyTo, record, null, Origin.PUBLISHER);
+    }
+
+    public LiveMessage(
+            Subject subject, @Nullable Subject replyTo, LogRecord record, @Nullable String home, Origin origin) {
+        this(subject, replyTo, record, home, origin, null);
+    }
+
+    public LiveMessage at(LogPlace stored) {
+        return new LiveMessage(subject, replyTo, record, home, origin, stored);
     }
 }

@@ -131,6 +131,9 @@ final class Peer {
             forwards.forEach(forward -> dispatcher.receive(forward, node, from));
             from.received(forwards);
         }
+        if (batch.getWantsReceipt()) {
+            from.heartbeat();
+        }
         from.acknowledged(batch.getReceivedMessages());
         if (batch.getConfirmedChanges() > confirmedChanges) {
             confirmedChanges = batch.getConfirmedChanges();

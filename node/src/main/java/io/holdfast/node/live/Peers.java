@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +80,17 @@ final class Peers {
             }
         }
         return waiter.future.copy();
+    }
+
+    CompletableFuture<Void> delivered() {
+        CompletableFuture<?>[] links = all.stream()
+                .filter(Peer::keepsUp)
+                .map(Peer::link)
+                .filter(Objects::nonNull)
+                .map(Link::delivered)
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(links)
+                .completeOnTimeout(null, settings.confirmTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private boolean isConfirmed(long change) {

@@ -109,12 +109,17 @@ final class ChangeSender {
         long room = batchBytesMax;
         while (!waiting.isEmpty()
                 && batch.size() < CHANGES_MAX
-                && (batch.isEmpty() || waiting.element().bytes() <= room)) {
-            room -= waiting.element().bytes();
+                && (batch.isEmpty() || roomFor(waiting.element()) <= room)) {
+            room -= roomFor(waiting.element());
             batch.add(waiting.remove());
         }
         isSending = !batch.isEmpty();
         return batch;
+    }
+
+    /** The leader adds a row of any size to a withdrawal. */
+    private int roomFor(Waiting one) {
+        return one.change.hasWithdraws() ? batchBytesMax : one.bytes();
     }
 
     private void answered(List<Waiting> batch, List<RetainResult> results) {

@@ -3,6 +3,7 @@ package io.holdfast.node.retained;
 import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.ReadRetainedRequest;
 import io.holdfast.internal.v1.RetainChange;
 import io.holdfast.internal.v1.RetainResult;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class RetainedMessages {
     private static final int BATCH_BYTES_MAX = 512 << 10;
 
+    private final NodeContext node;
     private final Limits limits;
     private final RetainedShard shard;
     private final ChangeSender sender;
@@ -50,6 +52,7 @@ public final class RetainedMessages {
 
     /** Adds the services of retained messages to the node. */
     public RetainedMessages(NodeContext node, LogServices log, Router router) {
+        this.node = node;
         limits = node.config().limits();
         shard = new RetainedShard(node, log.appends(), router.recentMetadata());
         sender = new ChangeSender(
@@ -91,21 +94,33 @@ public final class RetainedMessages {
      * @param expireMs in milliseconds since 1970; 0 for never
      */
     public CompletableFuture<Void> retain(Subject subject, LogRecord record, long expireMs, Turn turn) {
-        long client = Hashing.sha256()
-                .hashString(turn.clientId, StandardCharsets.UTF_8)
-                .asLong();
-        RetainedRow.Builder row = row(record)
-                .setRetainMs(turn.dueMs)
-                .setExpireMs(expireMs)
-                .setWriter(RetainWriter.newBuilder()
-                        .setClient(client)
-                        .setEpoch(turn.epoch)
-                        .setSequence(turn.sequence));
+
+        RetainedRow.Builder row =
+                row(record).setRetainMs(turn.dueMs).setExpireMs(expireMs).setWriter(writer(turn));
         return change(RetainChange.newBuilder()
                         .setSubject(subject.toString())
                         .setRow(row)
                         .build())
                 .thenAccept(hasChanged -> {});
+    }
+
+    /** Undoes a recent {@link #retain}, unless the subject has a later message. Does nothing below feature level 3. */
+    public CompletableFuture<Void> withdraw(Subject subject, Turn turn) {
+        if (!node.state().image().supports(FeatureLevel.THIRD)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return change(RetainChange.newBuilder()
+                        .setSubject(subject.toString())
+                        .setWithdraws(writer(turn))
+                        .build())
+                .thenAccept(hasChanged -> {});
+    }
+
+    private static RetainWriter.Builder writer(Turn turn) {
+        long client = Hashing.sha256()
+                .hashString(turn.clientId, StandardCharsets.UTF_8)
+                .asLong();
+        return RetainWriter.newBuilder().setClient(client).setEpoch(turn.epoch).setSequence(turn.sequence);
     }
 
     static RetainedRow.Builder row(LogRecord record) {

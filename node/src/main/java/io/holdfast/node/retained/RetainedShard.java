@@ -3,6 +3,7 @@ package io.holdfast.node.retained;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.retained.ReplacedRows;
 import io.holdfast.consensus.retained.RetainedSearch;
 import io.holdfast.consensus.retained.RetainedTable;
 import io.holdfast.internal.v1.ReadRetainedRequest;
@@ -100,10 +101,23 @@ final class RetainedShard {
                 .build();
         PartitionReplica replica = leaderReplica();
         return replica.activate()
-                .thenCompose(ok -> replica.propose(RetainedTable.TYPE, command, RetainReply.parser()))
+                .thenCompose(
+                        ok -> replica.propose(RetainedTable.TYPE, completed(command, replica), RetainReply.parser()))
                 .thenApply(reply -> WriteRetainedResponse.newBuilder()
                         .setReply(isDiskFull ? ofFullDisk(reply) : reply)
                         .build());
+    }
+
+    /** A withdrawal is alone in its command. */
+    private static RetainCommand completed(RetainCommand command, PartitionReplica replica) {
+        if (!command.getChanges(0).hasWithdraws()) {
+            return command;
+        }
+        ReplacedRows replaced =
+                replica.ask(RetainedTable.TYPE, RetainedTable::replaced, hibernated -> new ReplacedRows());
+        return command.toBuilder()
+                .setChanges(0, replaced.complete(command.getChanges(0)))
+                .build();
     }
 
     private static RetainReply ofFullDisk(RetainReply reply) {

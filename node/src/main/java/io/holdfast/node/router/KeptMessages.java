@@ -1,13 +1,16 @@
 package io.holdfast.node.router;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.router.Destinations.Destination;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
+import io.holdfast.v1.PublishResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -79,10 +82,29 @@ public final class KeptMessages {
         CompletableFuture<Void> stored = stores.inOrder(
                 CompletableFuture.completedFuture(null),
                 () -> stores.toAll(
-                        live, topic, record, stores.hasQueues(live), () -> router.bus.publish(live, sender)));
+                        live,
+                        topic,
+                        record,
+                        stores.hasQueues(live),
+                        result -> router.bus.publish(placed(live, topic, result), sender)));
         writes.await(stored);
         pauses.forMemory(writes.room());
         return stored;
+    }
+
+    private LiveMessage placed(LiveMessage live, TopicRow topic, PublishResult result) {
+        return result.hasOffset() && isLevel3()
+                ? live.at(new LogPlace(topic.getTopicId(), result.getPartition(), result.getOffset()))
+                : live;
+    }
+
+    /** Completes when the live messages so far have reached the subscribers of other nodes. Never fails. */
+    public CompletableFuture<Void> delivered() {
+        return isLevel3() ? router.bus.delivered() : CompletableFuture.completedFuture(null);
+    }
+
+    private boolean isLevel3() {
+        return router.node.state().image().supports(FeatureLevel.THIRD);
     }
 
     /** As {@link #store}, but the caller has its own way to store and deliver the message. Only its memory is counted here. */

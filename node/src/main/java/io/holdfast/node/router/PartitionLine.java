@@ -2,10 +2,15 @@ package io.holdfast.node.router;
 
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.record.RecordBatch;
+import io.holdfast.subject.Subject;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The messages that wait for one partition, in order. Guarded by its {@link TopicWriter}. */
 final class PartitionLine {
@@ -58,6 +63,19 @@ final class PartitionLine {
         while (taken.size() < passedOver && waiting.element().isScheduled() == scheduled) {
             taken.add(waiting.remove());
         }
+        return taken;
+    }
+
+    /** Takes the messages that would overtake one of these: they have its subject. */
+    List<Unstored> takeFollowers(List<Unstored> refused) {
+        Set<Subject> subjects = refused.stream()
+                .filter(one -> !one.isScheduled())
+                .map(Unstored::subject)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        Predicate<Unstored> follows = one -> !one.isScheduled() && subjects.contains(one.subject());
+        List<Unstored> taken = waiting.stream().filter(follows).toList();
+        waiting.removeIf(follows);
         return taken;
     }
 

@@ -82,7 +82,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
             if (!stores.isReady(sure) || !destinations.areCurrent()) {
                 storeWhenSure(live, sure, isDurable);
             } else if (isDurable) {
-                report(subject, stores.toAll(live, home, stored, hasQueues, () -> {}));
+                report(subject, stores.toAll(live, home, stored, hasQueues, result -> {}));
             }
         }
         pauses.count(destination.limited(), bytes);
@@ -99,7 +99,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
                     home,
                     RecordSubjects.with(live.record(), subject, live.replyTo()),
                     stores.hasQueues(live),
-                    () -> {});
+                    result -> {});
         };
         try {
             report(subject, writes.hold(live.record(), () -> stores.inOrder(sure, store)));

@@ -7,6 +7,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.record.LogRecord;
 import io.holdfast.v1.PublishResult;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,11 @@ final class SessionStores {
      * @throws Refusal if the node stops, or has no memory left
      */
     CompletableFuture<Void> toAll(
-            LiveMessage message, @Nullable TopicRow topic, LogRecord stored, boolean hasQueues, Runnable inTopic) {
+            LiveMessage message,
+            @Nullable TopicRow topic,
+            LogRecord stored,
+            boolean hasQueues,
+            Consumer<PublishResult> inTopic) {
         if (topic == null) {
             return hasQueues ? toQueues(message) : DONE;
         }
@@ -61,7 +66,7 @@ final class SessionStores {
             if (known.hasError()) {
                 throw Errors.refusal(known.getError());
             }
-            inTopic.run();
+            inTopic.accept(known);
         });
         writes.add(topic, message.subject(), stored, null, result::complete);
         return hasQueues ? CompletableFuture.allOf(done, toQueues(message)) : done;

@@ -191,7 +191,13 @@ final class TopicWriter {
                     && !FallbackTopic.NAME.equals(row.getName())) {
                 // Otherwise each of them would need a call of its own to be refused.
                 // The fallback topic can be full for single subjects.
-                fail(takePassedOver(line, refused.get(0).isScheduled()), error);
+                List<Unstored> passedOver = takePassedOver(line, refused.get(0).isScheduled());
+                fail(passedOver, error);
+                refused.addAll(passedOver);
+            }
+            if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL
+                    || error.getReason() == ErrorReason.ERROR_REASON_DISK_FULL) {
+                fail(takeFollowers(line, refused), error);
             }
         }
         next(line, now);
@@ -219,6 +225,10 @@ final class TopicWriter {
 
     private synchronized List<Unstored> takePassedOver(PartitionLine line, boolean scheduled) {
         return line.takePassedOver(scheduled);
+    }
+
+    private synchronized List<Unstored> takeFollowers(PartitionLine line, List<Unstored> refused) {
+        return line.takeFollowers(refused);
     }
 
     private static void fail(List<Unstored> messages, ItemError error) {

@@ -63,7 +63,7 @@ public final class ClientSession {
             return unreleased.storeOnce(packetId, () -> store(publication));
         }
         return owned.hasReceived(packetId)
-                ? owned.receive(packetId, publication)
+                ? publisher.await(publication, owned.receive(packetId, publication))
                 : publisher.storeOnce(publication, () -> owned.receive(packetId, publication));
     }
 

@@ -54,7 +54,7 @@ public final class Sessions {
     private CompletableFuture<ClientSession> join(
             Supplier<RequestContext> contexts, OwnedSession owned, SessionRequest request, SessionListener listener) {
         RouterSession routed = router.open(contexts, (subject, why) -> listener.notStored(why));
-        Publisher publisher = publishing.open(routed, listener, owned.clientId(), owned.epoch());
+        Publisher publisher = publishing.open(routed, listener, owned, request);
         return CompletableFuture.completedFuture(owned)
                 .thenCompose(row -> deliveries.open(contexts, routed, stored(row), request, listener))
                 .thenApply(delivery -> new ClientSession(owned, routed, publisher, delivery))

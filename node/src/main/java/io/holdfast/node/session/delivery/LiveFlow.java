@@ -4,12 +4,12 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveReceiver;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.session.client.Delivery;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,18 +18,21 @@ final class LiveFlow {
     private final Client client;
     private final SubscriptionTable table;
     private final Predicate<LiveMessage> comesFromLog;
-    private final Consumer<LiveMessage> beforeSending;
+    private final RetainedScans retained;
+    private final LiveOrder order;
     private volatile boolean isRunning;
 
     LiveFlow(
             Client client,
             SubscriptionTable table,
             Predicate<LiveMessage> comesFromLog,
-            Consumer<LiveMessage> beforeSending) {
+            RetainedScans retained,
+            LiveOrder order) {
         this.client = client;
         this.table = table;
         this.comesFromLog = comesFromLog;
-        this.beforeSending = beforeSending;
+        this.retained = retained;
+        this.order = order;
     }
 
     void start() {
@@ -70,7 +73,7 @@ final class LiveFlow {
 
         @Override
         public boolean receive(LiveMessage message, @Nullable Object sender) {
-            if (!isRunning || !subscribed.isActive || subscribed.hides(message.subject())) {
+            if (!subscribed.isActive || subscribed.hides(message.subject())) {
                 return false;
             }
             Match match = match(message, sender);
@@ -78,19 +81,30 @@ final class LiveFlow {
                 return false;
             }
             if (isStored(message, match)) {
+                expectFromLog(message);
                 return true; // otherwise a live group would try its other members
             }
-            beforeSending.accept(message);
+            if (!isRunning || !match.isConfirmed()) {
+                return false;
+            }
+            retained.sent(message);
+            Delivery delivery = new Delivery(message, Qos.AT_MOST_ONCE, 0, false, match.retains(message), match.ids());
             // Another member of a live group can take what this connection cannot.
-            return client.listener()
-                    .deliverLive(
-                            new Delivery(message, Qos.AT_MOST_ONCE, 0, false, match.retains(message), match.ids()));
+            return subscribed.isShared() ? client.listener().deliverLive(delivery) : order.send(delivery, match);
+        }
+
+        private void expectFromLog(LiveMessage message) {
+            LogPlace place = message.place();
+            if (place != null && !subscribed.isShared()) {
+                order.expect(message.subject(), place);
+                retained.stored(message, place);
+            }
         }
 
         /** Null if the message is not for this subscription, or an overlapping one sends it. */
         private @Nullable Match match(LiveMessage message, @Nullable Object sender) {
             if (!table.mayOverlap(subscribed)) {
-                return isLeftOut(subscribed, message, sender) ? null : Match.of(subscribed.options);
+                return isLeftOut(subscribed, message, sender) ? null : Match.of(subscribed);
             }
             boolean isByName = message.origin() == LiveMessage.Origin.LOG_BY_NAME;
             List<Subscribed> all = table.matching(

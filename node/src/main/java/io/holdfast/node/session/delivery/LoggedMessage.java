@@ -2,6 +2,7 @@ package io.holdfast.node.session.delivery;
 
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.session.client.PublishMarks;
@@ -20,7 +21,8 @@ record LoggedMessage(LiveMessage message, long topicId, int partition, long offs
 
     static LoggedMessage of(TopicRow topic, Subject subject, StoredRecord stored) {
         return new LoggedMessage(
-                message(topic.getName(), subject, stored.getRecord()),
+                message(topic.getName(), subject, stored.getRecord())
+                        .at(new LogPlace(topic.getTopicId(), stored.getPartition(), stored.getOffset())),
                 topic.getTopicId(),
                 stored.getPartition(),
                 stored.getOffset(),
@@ -51,6 +53,10 @@ record LoggedMessage(LiveMessage message, long topicId, int partition, long offs
     /** Whether sessions get it only live, although it is stored. */
     boolean isOnlyLive() {
         return qos(message.record()) == Qos.AT_MOST_ONCE;
+    }
+
+    LogPlace place() {
+        return new LogPlace(topicId, partition, offset);
     }
 
     long bytes() {

@@ -12,18 +12,26 @@ import org.jspecify.annotations.Nullable;
  * What the subscriptions that match a message say together. The client gets one copy for all of them.
  *
  * @param qos the highest of them
+ * @param scan the highest {@link Subscribed#scan}
+ * @param isConfirmed whether one of them {@link Subscribed#isConfirmed}
  */
-record Match(Qos qos, boolean retainAsPublished, List<Integer> ids) {
-    static Match of(Subscription options) {
+record Match(Qos qos, boolean retainAsPublished, List<Integer> ids, long scan, boolean isConfirmed, boolean readsLogs) {
+    static Match of(Subscribed subscribed) {
+        Subscription options = subscribed.options;
         return new Match(
-                options.qos(), options.retainAsPublished(), options.id() == 0 ? List.of() : List.of(options.id()));
+                options.qos(),
+                options.retainAsPublished(),
+                options.id() == 0 ? List.of() : List.of(options.id()),
+                subscribed.scan,
+                subscribed.isConfirmed,
+                subscribed.readsLogs());
     }
 
     /** Null without subscriptions. */
     static @Nullable Match of(List<Subscribed> subscriptions) {
         Match all = null;
         for (Subscribed one : subscriptions) {
-            all = all == null ? of(one.options) : all.with(of(one.options));
+            all = all == null ? of(one) : all.with(of(one));
         }
         return all;
     }
@@ -32,7 +40,14 @@ record Match(Qos qos, boolean retainAsPublished, List<Integer> ids) {
         return new Match(
                 qos.level() >= other.qos.level() ? qos : other.qos,
                 retainAsPublished || other.retainAsPublished,
-                Stream.concat(ids.stream(), other.ids.stream()).distinct().toList());
+                Stream.concat(ids.stream(), other.ids.stream()).distinct().toList(),
+                Math.max(scan, other.scan),
+                isConfirmed || other.isConfirmed,
+                readsLogs || other.readsLogs);
+    }
+
+    Match withQos(Qos other) {
+        return new Match(other, retainAsPublished, ids, scan, isConfirmed, readsLogs);
     }
 
     /** The retain flag of a new message. */

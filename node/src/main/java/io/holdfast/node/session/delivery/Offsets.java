@@ -1,6 +1,7 @@
 package io.holdfast.node.session.delivery;
 
 import io.holdfast.internal.v1.TopicOffsets;
+import io.holdfast.node.live.LogPlace;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,9 +29,9 @@ public final class Offsets {
                         .toList();
     }
 
-    static boolean isBefore(LoggedMessage message, Map<Long, List<Long>> offsets) {
-        List<Long> ofTopic = offsets.getOrDefault(message.topicId(), List.of());
-        return message.partition() < ofTopic.size() && message.offset() < ofTopic.get(message.partition());
+    static boolean isBefore(LogPlace place, Map<Long, List<Long>> offsets) {
+        List<Long> ofTopic = offsets.getOrDefault(place.topicId(), List.of());
+        return place.partition() < ofTopic.size() && place.offset() < ofTopic.get(place.partition());
     }
 
     /** @param position null if it is unknown */

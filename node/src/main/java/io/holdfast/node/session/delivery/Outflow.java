@@ -2,6 +2,7 @@ package io.holdfast.node.session.delivery;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.session.client.Answer;
 import io.holdfast.node.session.client.Delivery;
@@ -38,6 +39,9 @@ final class Outflow {
     /** A batch or a repetition is in progress. */
     private boolean isSending;
 
+    /** It has polled messages that it has not sent. */
+    private boolean hasBatch;
+
     private boolean isReleasing;
 
     /** What the outflow needs of its session. */
@@ -54,6 +58,12 @@ final class Outflow {
 
         /** Completes when the user's limit permits more. */
         CompletableFuture<Void> consumed(int bytes);
+
+        /** The client gets this message next. */
+        void sending(LiveMessage message);
+
+        /** {@link #hasSentAllTaken} may have become true. */
+        void sentAll();
     }
 
     Outflow(SessionListener listener, Flights flights, Session session, Timer timer) {
@@ -73,6 +83,11 @@ final class Outflow {
         flights.releaseLeases();
     }
 
+    /** Whether the client has got the flights of earlier connections, and all that {@link Session#poll} has returned. */
+    boolean hasSentAllTaken() {
+        return isRunning && !hasBatch && flights.nextToRepeat() == null;
+    }
+
     /** Sends what the client takes now. */
     void proceed() {
         if (!isRunning || isSending || !flights.hasRoom()) {
@@ -88,6 +103,7 @@ final class Outflow {
     }
 
     private void sendNew() {
+        hasBatch = true;
         List<Delivery> batch = new ArrayList<>();
         boolean needsSave = false;
         long bytes = 0;
@@ -96,6 +112,7 @@ final class Outflow {
             Outgoing next = session.poll();
             if (next == null && polled == 0) {
                 isSending = false;
+                endBatch();
                 return;
             }
             if (next == null) {
@@ -133,6 +150,7 @@ final class Outflow {
         long bytes = 0;
         for (Delivery delivery : batch) {
             bytes += delivery.message().record().sizeInBytes();
+            session.sending(delivery.message());
             Flight tooLarge = listener.deliver(delivery) ? null : flights.get(delivery.packetId());
             if (tooLarge != null && delivery.isRepeated()) {
                 finishWithoutMessage(tooLarge);
@@ -140,9 +158,15 @@ final class Outflow {
                 flights.remove(tooLarge);
             }
         }
+        endBatch();
         // Never at once, so that a session with many messages leaves the thread to others in between.
         CompletableFuture.allOf(listener.whenRoom(), session.consumed((int) bytes))
                 .whenCompleteAsync((ok, failure) -> sent(), listener.thread());
+    }
+
+    private void endBatch() {
+        hasBatch = false;
+        session.sentAll();
     }
 
     private void sent() {

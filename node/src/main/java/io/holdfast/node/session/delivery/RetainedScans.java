@@ -4,6 +4,7 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.retained.RetainedMessages;
 import io.holdfast.node.session.client.PublishMarks;
 import io.holdfast.record.LogRecord;
@@ -27,9 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The retained messages that the new subscriptions of a session have not got yet. Only on the thread of the session, except {@link #sent}. */
+/** The retained messages that the new subscriptions of a session have not got yet. Only on the thread of the session, unless a method says otherwise. */
 final class RetainedScans {
     private static final int NEWER_MAX = 10_000;
     private static final int SCANS_PER_READ_MAX = 256;
@@ -44,8 +46,11 @@ final class RetainedScans {
     /** In the order of their numbers. */
     private final Map<Subscribed, Scan> scans = new LinkedHashMap<>(0);
 
-    /** Subjects whose new retained message the client has got live, each with the number of the newest scan at that time. */
+    /** Subjects of which the client gets newer messages, each with the number of the newest scan at that time. */
     private final Map<Subject, Long> newer = new ConcurrentHashMap<>(0);
+
+    /** The last retained message of each subject that was stored during the scans. */
+    private final Map<Subject, LogPlace> logged = new ConcurrentHashMap<>(0);
 
     /** The number of the newest scan; 0 while there is none. */
     private volatile long newest;
@@ -146,6 +151,7 @@ final class RetainedScans {
         if (scans.isEmpty()) {
             newest = 0;
             newer.clear();
+            logged.clear();
             readAhead.hold(0);
         }
     }
@@ -154,24 +160,45 @@ final class RetainedScans {
         return scans.isEmpty();
     }
 
-    /** The client gets a message live. An older retained message of its subject must not follow it. Any thread. */
+    /** The client gets a new message. If that is retained, the client gets all later values too, and needs none from the scans. Any thread. */
     void sent(LiveMessage message) {
-        long number = newest;
-        if (number != 0 && PublishMarks.isRetained(message.record()) && newer.size() < NEWER_MAX) {
-            newer.put(message.subject(), number);
+        if (newest != 0 && PublishMarks.isRetained(message.record())) {
+            skip(message.subject());
         }
+    }
+
+    /** As {@link #sent}, for a message that the client may get from the log. Any thread. */
+    void stored(LiveMessage message, LogPlace place) {
+        if (newest != 0 && PublishMarks.isRetained(message.record()) && logged.size() < NEWER_MAX) {
+            logged.put(message.subject(), place);
+        }
+    }
+
+    /** The present scans leave the subject out. Returns false if they have too many of those. Any thread. */
+    boolean skip(Subject subject) {
+        if (newer.size() >= NEWER_MAX) {
+            return false;
+        }
+        newer.put(subject, newest);
+        return true;
+    }
+
+    /** The scans with lower numbers have ended. */
+    long firstUnfinished() {
+        Scan first = first();
+        return first == null ? lastNumber + 1 : first.number;
     }
 
     /** Null if there is none now; unless it is empty, {@code hasMessages} runs when there may be. */
     @Nullable
-    Outgoing poll() {
+    Outgoing poll(Predicate<LogPlace> isUnread) {
         for (Scan scan = first(); scan != null; scan = first()) {
             RetainedMessages.Retained next = scan.page.poll();
             if (next != null) {
                 scan.after = next.subject();
-                if (newer.getOrDefault(next.subject(), 0L) < scan.number) {
+                if (!isReplaced(scan, next.subject(), isUnread)) {
                     return Outgoing.of(
-                            message(next), Match.of(scan.subscribed.options), new Outgoing.IsRetained(next.subject()));
+                            message(next), Match.of(scan.subscribed), new Outgoing.IsRetained(next.subject()));
                 }
             } else if (scan.hasLastPage) {
                 remove(scan.subscribed);
@@ -183,6 +210,15 @@ final class RetainedScans {
             }
         }
         return null;
+    }
+
+    private boolean isReplaced(Scan scan, Subject subject, Predicate<LogPlace> isUnread) {
+        LogPlace place = logged.get(subject);
+        return newer.getOrDefault(subject, 0L) >= scan.number
+                || (place != null
+                        && Subscribed.readsLogs(scan.subscribed.options)
+                        && !scan.subscribed.beginsAfter(place)
+                        && isUnread.test(place));
     }
 
     /** The next scans share the read, because most filters of a client with many have one message or none. */

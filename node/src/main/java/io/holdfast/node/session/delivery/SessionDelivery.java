@@ -8,6 +8,8 @@ import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.session.client.Answer;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.client.Subscription;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -45,6 +48,7 @@ public final class SessionDelivery {
     private final Supplies supplies;
     private final Outflow outflow;
     private final LiveFlow live;
+    private final LiveReleases releases;
     private final Saves saves;
     private final boolean isPersistent;
 
@@ -78,7 +82,8 @@ public final class SessionDelivery {
         saves = new Saves(client, stored, table, this::progress);
         outflow = new Outflow(
                 client.listener(), flights, new ForOutflow(), resources.logs().timer());
-        live = new LiveFlow(client, table, supplies.log::follows, supplies.retained::sent);
+        releases = new LiveReleases(resources, client, supplies, outflow);
+        live = new LiveFlow(client, table, supplies.log::follows, supplies.retained, releases.order);
     }
 
     private void proceed() {
@@ -127,12 +132,20 @@ public final class SessionDelivery {
         supplies.log.follow(Offsets.of(progress.getPositionsList()));
         supplies.retained.resume(table.all(), progress);
         isResumed = true;
-        table.all().forEach(subscribed -> subscribed.isActive = true);
+        table.all().forEach(subscribed -> {
+            subscribed.isActive = true;
+            subscribed.isConfirmed = true;
+        });
         members().forEach(ShareMember::update);
         if (table.pages.hasChanges()) {
             saves.save();
         }
-        return client.router().synced();
+        return announced(supplies.log.topicIds());
+    }
+
+    /** Completes when the session learns of each new message, and knows how far these topics have older ones. */
+    private CompletableFuture<Void> announced(Set<Long> topicIds) {
+        return client.router().synced().thenComposeAsync(ok -> releases.expectEnds(topicIds), client.thread());
     }
 
     /** Deliveries begin, first those that the client has not acknowledged. */
@@ -241,9 +254,8 @@ public final class SessionDelivery {
             Map<Long, List<Long>> positions = supplies.log.positions();
             entered.forEach(one -> one.thenAccept(its -> its.subscribed.reached(positions)));
         }
-        // The write begins in a later task.
-        CompletableFuture<Void> ready =
-                CompletableFuture.allOf(saves.save(), client.router().synced());
+        // Both continue in later tasks, when the subscriptions are active.
+        CompletableFuture<Void> ready = CompletableFuture.allOf(saves.save(), announced(starts.keySet()));
         return entered.stream()
                 .map(one -> one.thenCompose(its -> activate(its, ready)))
                 .toList();
@@ -280,7 +292,10 @@ public final class SessionDelivery {
         Runnable sendRetained = entered.getsRetained ? supplies.retained.add(subscribed, null) : NOTHING;
         subscribed.isActive = true;
         return CompletableFuture.allOf(entered.isNew ? joinShare(subscribed) : DONE, ready)
-                .thenApply(ok -> sendRetained);
+                .thenApply(ok -> {
+                    subscribed.isConfirmed = true;
+                    return sendRetained;
+                });
     }
 
     private static boolean getsRetained(Subscription options, boolean isNew) {
@@ -383,6 +398,7 @@ public final class SessionDelivery {
             supplies.log.tick();
             supplies.shared.adjustCredit();
             members().forEach(ShareMember::tick);
+            releases.tick();
             saves.tick();
         });
     }
@@ -451,6 +467,19 @@ public final class SessionDelivery {
         @Override
         public CompletableFuture<Void> save() {
             return saves.save();
+        }
+
+        @Override
+        public void sending(LiveMessage message) {
+            LogPlace place = message.place();
+            if (place != null) {
+                releases.order.releaseBefore(message.subject(), place);
+            }
+        }
+
+        @Override
+        public void sentAll() {
+            releases.release();
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.pubsub.Follower;
 import io.holdfast.node.pubsub.HomeOrder;
 import io.holdfast.node.pubsub.HomeSubjects;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,9 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
 
     /** Topics with this id or a higher one are younger than all subscriptions. */
     private long firstNewTopic;
+
+    /** Topics with this id or a higher one were unknown at the last update. */
+    private long firstUnknownTopic;
 
     private int lookups;
     private boolean isWanted;
@@ -142,6 +147,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
             return;
         }
         homes = resources.image().homes();
+        firstUnknownTopic = resources.image().nextTopicId();
         Map<Long, TopicRow> now;
         try {
             now = followed == null ? Map.of() : followed.update(resources.image());
@@ -334,6 +340,22 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
 
     Set<SubjectFilter> filters() {
         return reader.filters();
+    }
+
+    /** Tests whether {@link #poll} has returned a record by now, or never will. */
+    Predicate<LogPlace> passed() {
+        Map<Long, List<Long>> positions = positions();
+        return place -> {
+            if (!cursors.containsKey(place.topicId())) {
+                return topics == null || place.topicId() < firstUnknownTopic;
+            }
+            List<Long> next = positions.getOrDefault(place.topicId(), List.of());
+            return place.partition() < next.size() && place.offset() < next.get(place.partition());
+        };
+    }
+
+    Set<Long> topicIds() {
+        return Set.copyOf(cursors.keySet());
     }
 
     /** Its positions stay. */

@@ -72,7 +72,7 @@ final class SharedInbox {
         }
         count(-next.bytes());
         checkEmptied();
-        return Outgoing.of(next.message, Match.of(next.subscribed.options), new Outgoing.Leased(next.lease));
+        return Outgoing.of(next.message, Match.of(next.subscribed), new Outgoing.Leased(next.lease));
     }
 
     /** Other members get the messages. */

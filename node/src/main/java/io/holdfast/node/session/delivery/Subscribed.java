@@ -2,6 +2,7 @@ package io.holdfast.node.session.delivery;
 
 import com.google.common.collect.Maps;
 import io.holdfast.internal.v1.StoredSubscription;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.router.RouterSubscription;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.client.Subscription;
@@ -36,6 +37,9 @@ final class Subscribed {
 
     /** Whether it gets live messages. Set after its logs are followed: until then, a stored message would arrive in both ways. */
     volatile boolean isActive;
+
+    /** Until then, it drops live messages, because {@link LiveOrder} does not know all older ones. Set before the client has its answer. */
+    volatile boolean isConfirmed;
 
     /** Whether a message may match another subscription of the session too. */
     volatile boolean isOverlapped;
@@ -110,7 +114,7 @@ final class Subscribed {
 
     Qos qosOf(LoggedMessage message) {
         LoweredQos owed = lowered;
-        return owed != null && Offsets.isBefore(message, owed.ends()) ? owed.former() : options.qos();
+        return owed != null && Offsets.isBefore(message.place(), owed.ends()) ? owed.former() : options.qos();
     }
 
     /** See {@link PathFilter#hides}. */
@@ -123,8 +127,8 @@ final class Subscribed {
     }
 
     /** Whether the record is older than the subscription. */
-    boolean beginsAfter(LoggedMessage message) {
-        return Offsets.isBefore(message, starts);
+    boolean beginsAfter(LogPlace place) {
+        return Offsets.isBefore(place, starts);
     }
 
     /** Forgets the starts that the session has reached. */

@@ -39,7 +39,7 @@ final class Supplies {
     /** Retained messages come first, so that none follows a newer message of its subject. */
     @Nullable
     Outgoing poll() {
-        Outgoing next = retained.poll();
+        Outgoing next = retained.poll(place -> !log.passed().test(place));
         if (next != null) {
             return next;
         }
@@ -66,8 +66,8 @@ final class Supplies {
     private @Nullable Match match(LoggedMessage logged) {
         List<Subscribed> all = table.matching(
                 logged.message().subject(),
-                (one, filter) ->
-                        !one.beginsAfter(logged) && !(one.options.noLocal() && client.hasPublished(logged.message())));
+                (one, filter) -> !one.beginsAfter(logged.place())
+                        && !(one.options.noLocal() && client.hasPublished(logged.message())));
         Match match = Match.of(all);
         if (match == null || all.stream().noneMatch(Subscribed::readsLogs)) {
             return null;
@@ -76,7 +76,7 @@ final class Supplies {
                 .map(one -> one.qosOf(logged))
                 .max(Comparator.comparingInt(Qos::level))
                 .orElseThrow();
-        return new Match(highest, match.retainAsPublished(), match.ids());
+        return match.withQos(highest);
     }
 
     /** See {@link Outflow.Session#find}. A delivery that has begun outlives its subscription, but not the permission. */

@@ -2,6 +2,7 @@ package io.holdfast.node.session.publish;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.SessionMessage;
@@ -9,6 +10,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Errors;
@@ -102,11 +104,25 @@ public final class OutboxHomes implements MessageHomes {
                 RecordSubjects.without(stored),
                 at == null ? null : at.getTopic(),
                 Origin.PUBLISHER);
-        bus.publish(live, null);
+        CompletableFuture<Void> delivered = deliver(live, at);
         boolean isRelayed = at != null && node.state().image().supports(FeatureLevel.THIRD);
         return isRelayed || !publishing.queues().want(live)
-                ? DONE
-                : publishing.queues().open().send(live);
+                ? delivered
+                : CompletableFuture.allOf(delivered, publishing.queues().open().send(live));
+    }
+
+    /** It waits for the other nodes, because the client's next message can reach them by another link. */
+    private CompletableFuture<Void> deliver(LiveMessage live, @Nullable StoredAt at) {
+        MetadataImage image = node.state().image();
+        if (!image.supports(FeatureLevel.THIRD)) {
+            bus.publish(live, null);
+            return DONE;
+        }
+        TopicRow topic = at != null && at.hasOffset() ? image.topic(at.getTopic()) : null;
+        LiveMessage placed = at == null || topic == null
+                ? live
+                : live.at(new LogPlace(topic.getTopicId(), at.getPartition(), at.getOffset()));
+        return bus.publish(placed, null) ? bus.delivered() : DONE;
     }
 
     @Override

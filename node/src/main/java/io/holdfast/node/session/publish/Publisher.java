@@ -7,9 +7,12 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.retained.RetainedMessages.Turn;
 import io.holdfast.node.router.KeptMessages;
 import io.holdfast.node.router.RouterSession;
+import io.holdfast.node.session.client.FinalRefusals;
 import io.holdfast.node.session.client.Publication;
 import io.holdfast.node.session.client.PublishMarks;
+import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.client.SessionListener;
+import io.holdfast.node.session.store.OwnedSession;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
@@ -33,27 +36,33 @@ public final class Publisher {
     private final long epoch;
     private long sequence;
 
-    Publisher(Publishing publishing, RouterSession session, SessionListener listener, String clientId, long epoch) {
+    Publisher(
+            Publishing publishing,
+            RouterSession session,
+            SessionListener listener,
+            OwnedSession owned,
+            boolean repeatsRefused) {
         this.publishing = publishing;
         this.session = session;
         this.kept = session.kept();
         this.listener = listener;
-        this.line = new PublishLine(listener.thread());
-        this.clientId = clientId;
-        this.epoch = epoch;
+        this.line = new PublishLine(
+                listener.thread(), new SubjectTurns(owned.earlierWills(), kept::delivered), repeatsRefused);
+        this.clientId = owned.clientId();
+        this.epoch = owned.epoch();
     }
 
     /** At most once. Throws a refusal that is known at once; the listener gets later ones. A message that cannot be retained is still delivered. */
     public void publish(Publication publication) {
         Subject subject = publication.message().subject();
-        if (line.isEmpty() && !publication.retain()) {
+        if (!publication.retain() && line.tryPass(subject)) {
             publishNow(publication);
             return;
         }
         LogRecord stored = PublishMarks.toStored(publication, clientId);
         int bytes = kept.check(subject, stored);
-        CompletableFuture<Void> retained = retain(publication, stored);
-        line.add(bytes, retained.exceptionally(failure -> null), () -> {
+        CompletableFuture<Void> retained = publication.retain() ? publishing.retain(subject, stored, nextTurn()) : DONE;
+        line.add(subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), () -> {
                     publishNow(publication);
                     return retained;
                 })
@@ -76,11 +85,9 @@ public final class Publisher {
         try {
             int bytes = admit(message.subject(), stored);
             CompletableFuture<TopicRow> topic = publishing.topicOf(message.subject());
-            CompletableFuture<?> ready =
-                    publication.retain() ? CompletableFuture.allOf(topic, retain(publication, stored)) : topic;
-            return line.addRepeatable(bytes, ready, () -> kept.store(message, topic.join()));
+            return add(publication, stored, bytes, topic, () -> kept.store(message, topic.join()));
         } catch (Refusal refusal) {
-            return CompletableFuture.failedFuture(refusal);
+            return await(publication, CompletableFuture.failedFuture(refusal));
         }
     }
 
@@ -89,10 +96,15 @@ public final class Publisher {
         LogRecord stored = PublishMarks.toStored(publication, clientId);
         try {
             int bytes = admit(publication.message().subject(), stored);
-            return line.addRepeatable(bytes, retain(publication, stored), () -> kept.hold(stored, receive));
+            return add(publication, stored, bytes, DONE, () -> kept.hold(stored, receive));
         } catch (Refusal refusal) {
-            return CompletableFuture.failedFuture(refusal);
+            return await(publication, CompletableFuture.failedFuture(refusal));
         }
+    }
+
+    /** Later messages do not overtake one that needs no step: it is refused, or a duplicate whose first copy may still wait. */
+    public CompletableFuture<Void> await(Publication publication, CompletableFuture<Void> result) {
+        return line.add(publication.message().subject(), publication.qos(), 0, DONE, () -> result);
     }
 
     private int admit(Subject subject, LogRecord stored) {
@@ -101,10 +113,33 @@ public final class Publisher {
         return bytes;
     }
 
-    private CompletableFuture<Void> retain(Publication publication, LogRecord stored) {
-        return publication.retain()
-                ? publishing.retain(publication.message().subject(), stored, new Turn(clientId, epoch, ++sequence, 0))
-                : DONE;
+    /** Retains the message first if it asks for that, and withdraws it if the step refuses it for good. */
+    private CompletableFuture<Void> add(
+            Publication publication,
+            LogRecord stored,
+            int bytes,
+            CompletableFuture<?> ready,
+            Supplier<CompletableFuture<Void>> step) {
+        Subject subject = publication.message().subject();
+        if (!publication.retain()) {
+            return line.add(subject, publication.qos(), bytes, ready, step);
+        }
+        Turn turn = nextTurn();
+        CompletableFuture<Void> retained = publishing.retain(subject, stored, turn);
+        return line.add(subject, publication.qos(), bytes, CompletableFuture.allOf(ready, retained), step)
+                .exceptionallyCompose(failure -> {
+                    Refusal refusal = Errors.refusal(failure);
+                    CompletableFuture<Void> withdrawn = FinalRefusals.isFinal(refusal)
+                            ? retained.thenCompose(ok -> publishing.withdraw(subject, turn))
+                            : DONE;
+                    return withdrawn.handle((ok, ignored) -> {
+                        throw refusal;
+                    });
+                });
+    }
+
+    private Turn nextTurn() {
+        return new Turn(clientId, epoch, ++sequence, 0);
     }
 
     /** Null if the client may publish more. Otherwise stop reading until the future completes. It never fails. */
@@ -122,6 +157,6 @@ public final class Publisher {
      * for the call of {@code receive}. Never fails.
      */
     public CompletableFuture<Void> settled() {
-        return line.add(0, DONE, kept::stored);
+        return line.afterAll(kept::stored);
     }
 }

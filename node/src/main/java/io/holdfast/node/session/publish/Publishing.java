@@ -11,7 +11,9 @@ import io.holdfast.node.router.Router;
 import io.holdfast.node.router.RouterSession;
 import io.holdfast.node.session.client.PublishMarks;
 import io.holdfast.node.session.client.SessionListener;
+import io.holdfast.node.session.client.SessionRequest;
 import io.holdfast.node.session.client.Will;
+import io.holdfast.node.session.store.OwnedSession;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import java.util.concurrent.CompletableFuture;
@@ -33,9 +35,8 @@ public final class Publishing {
         lost = node.metrics().registry().counter("holdfast.retained.failed");
     }
 
-    /** @param epoch of the client's session. A retained message of an older epoch does not replace one of a newer epoch */
-    public Publisher open(RouterSession session, SessionListener listener, String clientId, long epoch) {
-        return new Publisher(this, session, listener, clientId, epoch);
+    public Publisher open(RouterSession session, SessionListener listener, OwnedSession owned, SessionRequest request) {
+        return new Publisher(this, session, listener, owned, request.repeatsRefused());
     }
 
     /** Throws a refusal if the client may not publish the will, or it is too large. */
@@ -60,6 +61,10 @@ public final class Publishing {
     CompletableFuture<Void> retain(Subject subject, LogRecord stored, Turn turn) {
         long expiresMs = PublishMarks.expiresMs(stored);
         return retained.retain(subject, stored, expiresMs == PublishMarks.NEVER ? 0 : expiresMs, turn);
+    }
+
+    CompletableFuture<Void> withdraw(Subject subject, Turn turn) {
+        return retained.withdraw(subject, turn);
     }
 
     /** Counts the failure of a message whose client expects no answer. */

@@ -2,6 +2,7 @@ package io.holdfast.node.session.store;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.EndConnectionRequest;
 import io.holdfast.internal.v1.EndConnectionResponse;
@@ -83,7 +84,7 @@ final class Claims {
                     }
                     SessionVerdicts.check(last.answer().getVerdict(), clientId);
                     OwnedSession session = Objects.requireNonNull(last.session());
-                    // The will of the connection before must not follow the first message of this one.
+                    // After this time, only the messages with its subject wait for the will.
                     return atMost(session.published(last.answer().getMessage(), 0))
                             .thenApply(ok -> session);
                 });
@@ -93,7 +94,9 @@ final class Claims {
         String user = context.principal().kind() == Principal.Kind.USER
                 ? context.principal().name()
                 : "";
+        boolean isLevel3 = node.state().image().supports(FeatureLevel.THIRD);
         SessionClaim.Builder claim = SessionClaim.newBuilder()
+                .setRepeatsRefused(isLevel3 && request.repeatsRefused())
                 .setUser(user)
                 .setAnyUser(!node.access().isEnforced())
                 .setCleanStart(request.cleanStart())
@@ -104,7 +107,8 @@ final class Claims {
         if (will != null) {
             claim.setWill(StoredWill.newBuilder()
                     .setMessage(OwnedSession.message(settings.homes(), request.clientId(), will.publication())
-                            .setWillUser(user))
+                            .setWillUser(user)
+                            .setRetainOnce(isLevel3 && will.publication().retain()))
                     .setDelaySeconds(will.delaySeconds()));
         }
         if (claim.getWill().getSerializedSize() > WILL_BYTES_MAX) {

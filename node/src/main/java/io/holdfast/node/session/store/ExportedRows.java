@@ -34,8 +34,8 @@ final class ExportedRows {
 
     /** @param names returns null for a topic that was deleted */
     static SessionBackup of(SessionRow row, LongFunction<@Nullable String> names) {
-        SessionBackup.Builder backup =
-                SessionBackup.newBuilder().setRow(row.toBuilder().clearOwner().clearEpoch());
+        SessionBackup.Builder backup = SessionBackup.newBuilder()
+                .setRow(row.toBuilder().clearOwner().clearEpoch().clearRepeatsRefused());
         DeliveryProgress progress = SessionParts.progress(row);
         Stream.concat(
                         Stream.concat(

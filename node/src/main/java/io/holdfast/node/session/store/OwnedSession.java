@@ -12,16 +12,21 @@ import io.holdfast.internal.v1.SessionReceipt;
 import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.SessionSave;
 import io.holdfast.internal.v1.StoredSubscriptions;
+import io.holdfast.internal.v1.WaitingWill;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.session.client.Ending;
 import io.holdfast.node.session.client.Publication;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * A session while one connection has it. Operations are stored in the order of the calls, exactly once, and only while no later connection
@@ -43,6 +48,7 @@ public final class OwnedSession {
     private final boolean isResumed;
     private final boolean isPersistent;
     private final SessionRow row;
+    private final List<WaitingWill> earlierWills;
     private final BiConsumer<Ending, String> onLost;
     /** By packet id. Each future completes when the shard has the message, or has refused it. */
     private final Map<Integer, CompletableFuture<Void>> received = new ConcurrentHashMap<>();
@@ -62,12 +68,16 @@ public final class OwnedSession {
             SessionOperation claim,
             SessionAnswer answer,
             SessionRow row,
+            List<WaitingWill> wills,
             BiConsumer<Ending, String> onLost) {
         this.link = link;
         this.row = row;
         this.onLost = onLost;
         clientId = claim.getClientId();
         epoch = answer.getEpoch();
+        earlierWills = wills.stream()
+                .filter(will -> will.getClientId().equals(claim.getClientId()))
+                .toList();
         isResumed = answer.getExisted();
         isPersistent = claim.getClaim().getExpirySeconds() > 0;
         row.getReceivedList().forEach(packet -> received.put(packet.getPacketId(), DONE));
@@ -96,6 +106,13 @@ public final class OwnedSession {
     /** Whether the shard has the packet ids of QoS 2: a later connection can repeat the messages, or this one those of an earlier one. */
     public boolean storesPacketIds() {
         return isPersistent || row.getReceivedCount() > 0;
+    }
+
+    /** The wills of earlier connections that were not published at the claim, by subject. Each value begins to wait for its will. */
+    public Map<Subject, Supplier<CompletableFuture<Void>>> earlierWills() {
+        Map<Subject, Supplier<CompletableFuture<Void>>> waits = new HashMap<>();
+        earlierWills.forEach(will -> waits.put(Subject.parse(will.getSubject()), () -> published(will.getNumber(), 0)));
+        return waits;
     }
 
     /** As of the claim. See {@link SessionParts#pages}. */

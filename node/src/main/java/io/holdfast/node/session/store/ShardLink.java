@@ -220,7 +220,8 @@ final class ShardLink {
             OwnedSession session = null;
             if (request.onLost != null && answer.getVerdict() == SessionVerdict.SESSION_VERDICT_DONE) {
                 SessionRow row = response.getResumedOrDefault(answer.getEpoch(), SessionRow.getDefaultInstance());
-                session = new OwnedSession(this, request.operation, answer, row, request.onLost);
+                session =
+                        new OwnedSession(this, request.operation, answer, row, response.getWillsList(), request.onLost);
                 owned.put(answer.getEpoch(), session);
                 if (answer.getExisted() && !response.containsResumed(answer.getEpoch())) {
                     takenOver(answer.getEpoch());

@@ -1,6 +1,9 @@
 package io.holdfast.node.session.delivery;
 
+import com.codahale.metrics.MetricRegistry;
+import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.live.Backlog;
+import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.session.client.Delivery;
 import io.holdfast.node.session.client.Ending;
@@ -25,6 +28,8 @@ final class FakeConnection implements SessionListener {
     final List<String> sent = new ArrayList<>();
 
     final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final Backlog backlog =
+            new LiveBus(new LiveLimits(1, 1 << 20, 8 << 20), new MetricRegistry()).openBacklog(() -> {});
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
     int valueBytesMax = Integer.MAX_VALUE;
 
@@ -82,7 +87,7 @@ final class FakeConnection implements SessionListener {
 
     @Override
     public Backlog backlog() {
-        throw new UnsupportedOperationException("only live messages have a backlog");
+        return backlog;
     }
 
     @Override

@@ -56,7 +56,7 @@ class OutflowTest {
         }
 
         private Optional<Outgoing> at(long at) {
-            Match match = new Match(Qos.EXACTLY_ONCE, false, List.of());
+            Match match = new Match(Qos.EXACTLY_ONCE, false, List.of(), 0, true, true);
             return Optional.ofNullable(log.get((int) at))
                     .map(message -> Outgoing.of(message, match, new Outgoing.InLog(1, 0, at)));
         }
@@ -79,6 +79,12 @@ class OutflowTest {
             });
             return saved;
         }
+
+        @Override
+        public void sending(LiveMessage message) {}
+
+        @Override
+        public void sentAll() {}
 
         @Override
         public CompletableFuture<Void> consumed(int bytes) {

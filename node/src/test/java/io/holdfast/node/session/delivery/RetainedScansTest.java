@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.retained.RetainedMessages;
 import io.holdfast.node.router.Router;
 import io.holdfast.node.session.client.Qos;
@@ -57,7 +58,8 @@ class RetainedScansTest {
     private List<String> poll(int messages) {
         List<String> values = new ArrayList<>();
         for (int i = 0; i < 100 && values.size() < messages; i++) {
-            Optional.ofNullable(scans.poll()).ifPresent(next -> values.add(FakeConnection.value(next.message())));
+            Optional.ofNullable(scans.poll(place -> place.offset() >= 5))
+                    .ifPresent(next -> values.add(FakeConnection.value(next.message())));
             connection.runTasks();
         }
         return values;
@@ -85,6 +87,16 @@ class RetainedScansTest {
         subscribe().run();
 
         assertThat(poll(9)).containsExactly("c", "a", "b", "c");
+    }
+
+    @Test
+    void shouldLeaveOutAValueThatComesFromTheLogAfterOlderOnes() {
+        subscribe("a", "b").run();
+
+        scans.stored(retained("a"), new LogPlace(1, 0, 4));
+        scans.stored(retained("b"), new LogPlace(1, 0, 5));
+
+        assertThat(poll(9)).containsExactly("a");
     }
 
     @Test

@@ -50,7 +50,8 @@ class SubscriptionTableTest {
         Subscribed other = add("b", Qos.EXACTLY_ONCE, 2);
         Subscribed parent = add("a", Qos.AT_LEAST_ONCE, 3);
 
-        assertThat(Match.of(matching("a"))).isEqualTo(new Match(Qos.AT_LEAST_ONCE, false, List.of(1, 3)));
+        assertThat(Match.of(matching("a")))
+                .isEqualTo(new Match(Qos.AT_LEAST_ONCE, false, List.of(1, 3), 0, false, true));
         assertThat(List.of(tree.isOverlapped, other.isOverlapped, parent.isOverlapped))
                 .containsExactly(true, false, true);
         table.remove(tree);
