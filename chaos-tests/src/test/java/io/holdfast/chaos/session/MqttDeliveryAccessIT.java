@@ -87,6 +87,17 @@ class MqttDeliveryAccessIT {
     }
 
     @Test
+    void shouldShowOnlyThePermittedStatusOfTheNode() throws IOException {
+        createUser("probe", "$SYS.broker.uptime");
+        try (Device probe = connect("probe")) {
+            assertThat(probe.subscribe(List.of("$SYS/#", "$SYS/broker/uptime"), 0, 0))
+                    .containsExactly(NOT_AUTHORIZED, 0);
+
+            assertThat(probe.next().toString()).matches("\\$SYS/broker/uptime=\\d+ seconds retained");
+        }
+    }
+
+    @Test
     void shouldAnswerEachOfManyFiltersInOnePacket() throws IOException {
         createUser("many", "many.>");
         List<String> filters = IntStream.range(0, 1_000)

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.broker.BrokerSession;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupServices;
@@ -129,6 +130,15 @@ public final class GatewayContext {
     /** Registers the metrics of a gateway. Once for each name. */
     public GatewayMetrics newMetrics(String gateway) {
         return GatewayMetrics.of(node.metrics().registry(), gateway);
+    }
+
+    /** Of this node's program. */
+    public String version() {
+        return node.state()
+                .image()
+                .nodes()
+                .getOrDefault(node.state().nodeId(), NodeRow.getDefaultInstance())
+                .getVersion();
     }
 
     public NodeConfig config() {

@@ -138,7 +138,7 @@ final class MqttConnection implements CommandConnection.Protocol {
     }
 
     private void open(Connect connect, Replies agreed) {
-        Outbound outbound = new Outbound(connection, agreed, shared.metrics(), this::ended);
+        Outbound outbound = new Outbound(connection, agreed, shared, this::ended);
         CompletableFuture<ClientSession> opened =
                 shared.sessions().open(connection::context, connect.request(), outbound);
         connection.pauseUntil(opened.whenCompleteAsync(

@@ -22,13 +22,15 @@ public final class MqttGateway implements CommandGateway {
      *
      * @param packetBytesMax of a packet that a client sends. The core checks the exact limit of a message
      */
-    record Shared(Sessions sessions, int packetBytesMax, GatewayMetrics metrics) {}
+    record Shared(Sessions sessions, int packetBytesMax, GatewayMetrics metrics, SysValues sys) {}
 
     public MqttGateway(GatewayContext gateway) {
+        GatewayMetrics metrics = gateway.newMetrics(Setting.LISTEN_MQTT_PORT.gateway());
         shared = new Shared(
                 gateway.sessions(),
                 gateway.subjects().messageBytesMax(),
-                gateway.newMetrics(Setting.LISTEN_MQTT_PORT.gateway()));
+                metrics,
+                new SysValues(gateway::version, metrics));
         connections = new OpenConnections<>(shared.metrics().connections());
     }
 

@@ -4,10 +4,12 @@ import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.live.Backlog;
+import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.session.client.Delivery;
 import io.holdfast.node.session.client.Ending;
 import io.holdfast.node.session.client.SessionListener;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -20,14 +22,20 @@ final class Outbound implements SessionListener {
     private final OutgoingBytes output;
     private final Replies replies;
     private final GatewayMetrics metrics;
+    private final SysValues sys;
     private final BiConsumer<Ending, String> onEnd;
 
     /** @param onEnd runs on the event loop */
-    Outbound(CommandConnection connection, Replies replies, GatewayMetrics metrics, BiConsumer<Ending, String> onEnd) {
+    Outbound(
+            CommandConnection connection,
+            Replies replies,
+            MqttGateway.Shared shared,
+            BiConsumer<Ending, String> onEnd) {
         this.connection = connection;
         this.output = connection.output();
         this.replies = replies;
-        this.metrics = metrics;
+        this.metrics = shared.metrics();
+        this.sys = shared.sys();
         this.onEnd = onEnd;
     }
 
@@ -73,6 +81,11 @@ final class Outbound implements SessionListener {
     @Override
     public Backlog backlog() {
         return output.backlog();
+    }
+
+    @Override
+    public List<LiveMessage> status() {
+        return sys.now();
     }
 
     @Override

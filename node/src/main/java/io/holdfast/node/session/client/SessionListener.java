@@ -2,6 +2,8 @@ package io.holdfast.node.session.client;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.Backlog;
+import io.holdfast.node.live.LiveMessage;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -31,6 +33,9 @@ public interface SessionListener {
     CompletableFuture<Void> whenRoom();
 
     Backlog backlog();
+
+    /** What the node says about itself now. Each subject begins with {@code $SYS}. */
+    List<LiveMessage> status();
 
     /** The connection tells its client, closes, and then closes the session. Only the first call counts. */
     void end(Ending why, String message);

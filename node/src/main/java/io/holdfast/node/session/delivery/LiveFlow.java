@@ -39,6 +39,10 @@ final class LiveFlow {
         isRunning = true;
     }
 
+    boolean isRunning() {
+        return isRunning;
+    }
+
     /**
      * Subscribes at the router. The subscription gets no messages until it is active.
      *

@@ -49,6 +49,7 @@ public final class SessionDelivery {
     private final Outflow outflow;
     private final LiveFlow live;
     private final LiveReleases releases;
+    private final StatusFlow status;
     private final Saves saves;
     private final boolean isPersistent;
 
@@ -82,6 +83,7 @@ public final class SessionDelivery {
         saves = new Saves(client, stored, table, this::progress);
         outflow = new Outflow(
                 client.listener(), flights, new ForOutflow(), resources.logs().timer());
+        status = new StatusFlow(client.listener(), table);
         releases = new LiveReleases(resources, client, supplies, outflow);
         live = new LiveFlow(client, table, supplies.log::follows, supplies.retained, releases.order);
     }
@@ -289,13 +291,21 @@ public final class SessionDelivery {
 
     private CompletableFuture<Runnable> activate(Entered entered, CompletableFuture<Void> ready) {
         Subscribed subscribed = entered.subscribed;
-        Runnable sendRetained = entered.getsRetained ? supplies.retained.add(subscribed, null) : NOTHING;
+        Runnable sendRetained = entered.getsRetained ? prepareRetained(subscribed) : NOTHING;
         subscribed.isActive = true;
         return CompletableFuture.allOf(entered.isNew ? joinShare(subscribed) : DONE, ready)
                 .thenApply(ok -> {
                     subscribed.isConfirmed = true;
                     return sendRetained;
                 });
+    }
+
+    private Runnable prepareRetained(Subscribed subscribed) {
+        Runnable scan = supplies.retained.add(subscribed, null);
+        return () -> {
+            status.sendRetained(subscribed);
+            scan.run();
+        };
     }
 
     private static boolean getsRetained(Subscription options, boolean isNew) {
@@ -315,6 +325,7 @@ public final class SessionDelivery {
                     .toList();
         }
         table.add(subscribed);
+        status.added(subscribed);
     }
 
     /** A failure removes the subscription again. */
@@ -399,6 +410,9 @@ public final class SessionDelivery {
             supplies.shared.adjustCredit();
             members().forEach(ShareMember::tick);
             releases.tick();
+            if (live.isRunning()) {
+                status.tick();
+            }
             saves.tick();
         });
     }

@@ -91,6 +91,11 @@ final class FakeConnection implements SessionListener {
     }
 
     @Override
+    public List<LiveMessage> status() {
+        return List.of();
+    }
+
+    @Override
     public void end(Ending why, String message) {
         sent.add("end " + why);
     }
