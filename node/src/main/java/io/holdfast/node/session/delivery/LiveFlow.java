@@ -128,17 +128,7 @@ final class LiveFlow {
             }
             return subscribed.isShared()
                     ? subscribed.members.stream().anyMatch(member -> member.follows(message))
-                    : (match.qos() != Qos.AT_MOST_ONCE || isLowered(message)) && comesFromLog.test(message);
-        }
-
-        /** See {@link LoweredQos}. */
-        private boolean isLowered(LiveMessage message) {
-            return subscribed.isOverlapped
-                    ? !table.matching(
-                                    message.subject(),
-                                    (one, filter) -> one.lowered != null && !isLeftOut(one, message, null))
-                            .isEmpty()
-                    : subscribed.lowered != null;
+                    : match.readsLogs() && comesFromLog.test(message);
         }
 
         @Override
