@@ -271,6 +271,19 @@ class AmqpDeadLettersIT extends AmqpCluster {
     }
 
     @Test
+    void shouldSendEachMessageOfABurstThatAFullQueueRejects() throws Exception {
+        Channel channel = channel(2);
+        String target = declare(channel, "spill", null);
+        declare(channel, "closed", to(target, Map.of("x-max-length", 0, "x-overflow", "reject-publish-dlx")));
+
+        for (int i = 0; i < 400; i++) {
+            channel.basicPublish("", "closed", null, new byte[200_000]);
+        }
+
+        awaitRecords(target, 400);
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void shouldSendTheLettersOfADeletedQueueFromItsNextLeader() throws Exception {
         Channel before = confirming(1);

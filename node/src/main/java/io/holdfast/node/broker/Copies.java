@@ -27,6 +27,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Routes a message, and makes the copies for its queues. It checks no permissions. Any thread. */
@@ -160,25 +162,28 @@ final class Copies {
             QueueDeclaration declaration = queue.getDeclaration();
             if (topic != null) {
                 boolean mayReject = scheduled == null && QueueSettings.rejectsWhenFull(declaration);
-                Runnable whenFull = mayReject ? () -> overflow(declaration, message) : null;
+                Supplier<CompletableFuture<Fate>> whenFull = mayReject ? () -> overflow(declaration, message) : null;
                 copies.add(new Copy.Logged(topic, null, record, scheduled, whenFull));
             }
         }
     }
 
-    /** The publisher learns that the message is refused, so nothing waits for the dead letter. */
-    private void overflow(QueueDeclaration queue, Message message) {
+    /** Nothing stores the dead letter for a further attempt, so the publisher learns if it fails. */
+    private CompletableFuture<Fate> overflow(QueueDeclaration queue, Message message) {
         QueueSettings settings = QueueSettings.of(queue);
         String exchange = settings.deadLetterExchange();
         if (settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX && exchange != null) {
-            deadLetters.send(
-                    queue.getNamespace(),
-                    queue.getName(),
-                    exchange,
-                    settings.deadLetterRoutingKey(),
-                    message,
-                    DeadLetterRoute.Cause.MAXLEN,
-                    new DeadLetterRoute.Attempts());
+            return deadLetters
+                    .send(
+                            queue.getNamespace(),
+                            queue.getName(),
+                            exchange,
+                            settings.deadLetterRoutingKey(),
+                            message,
+                            DeadLetterRoute.Cause.MAXLEN,
+                            new DeadLetterRoute.Attempts())
+                    .handle((result, failure) -> failure == null ? Fate.REFUSED : Fate.NO_ROOM);
         }
+        return CompletableFuture.completedFuture(Fate.REFUSED);
     }
 }

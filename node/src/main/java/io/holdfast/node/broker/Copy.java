@@ -13,6 +13,8 @@ import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A routed message, in the form that one of its destinations takes. */
@@ -22,14 +24,14 @@ sealed interface Copy {
      *
      * @param subject null for a queue
      * @param scheduled the same record with its due time; null if it has none
-     * @param whenFull runs if the queue rejects it by its {@code x-overflow}; null if it cannot do so
+     * @param whenFull gives its fate if the queue rejects it by its {@code x-overflow}; null if it cannot do so
      */
     record Logged(
             TopicRow topic,
             @Nullable Subject subject,
             LogRecord record,
             @Nullable Record scheduled,
-            @Nullable Runnable whenFull)
+            @Nullable Supplier<CompletableFuture<Fate>> whenFull)
             implements Copy {
         /** The fallback topic takes a message whether or not a session waits for it. So that copy does not make the message routed. */
         Fate fate(PublishResult result) {

@@ -17,7 +17,7 @@ final class Courier {
     /** How long the copies of a message wait for memory of the node. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /** A temporary queue that fills up answers late. This limit passes that on to publishers that do not wait for answers. */
+    /** A filling temporary queue, or one that dead-letters the copy, answers late. This limit slows publishers that do not wait for answers. */
     private static final long UNANSWERED_BYTES_MAX = 1 << 20;
     /** About the heap of a copy, besides its body. */
     private static final long COPY_BYTES = 500;
@@ -30,7 +30,7 @@ final class Courier {
     private final TemporaryQueues temporaries;
     private final Timer timer;
     private final AtomicLong unansweredBytes = new AtomicLong();
-    private volatile @Nullable CompletableFuture<Void> forTemporaries;
+    private volatile @Nullable CompletableFuture<Void> forAnswers;
     private volatile boolean usesTemporaries;
 
     Courier(TopicSender topics, TemporaryQueues temporaries, Timer timer) {
@@ -66,7 +66,7 @@ final class Courier {
     @Nullable
     CompletableFuture<Void> pause() {
         CompletableFuture<Void> forTopics = topics.pause();
-        CompletableFuture<Void> behind = forTemporaries;
+        CompletableFuture<Void> behind = forAnswers;
         if (behind == null || behind.isDone()) {
             return forTopics;
         }
@@ -135,10 +135,9 @@ final class Courier {
 
         private void store(Copy.Logged copy) {
             topics.store(copy.topic(), copy.subject(), copy.record(), copy.scheduled(), result -> {
-                Runnable whenFull = copy.whenFull();
+                Supplier<CompletableFuture<Fate>> whenFull = copy.whenFull();
                 if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
-                    whenFull.run();
-                    ended(Fate.REFUSED);
+                    endWith(whenFull.get(), copy.record().sizeInBytes());
                 } else {
                     ended(copy.fate(result));
                 }
@@ -147,19 +146,24 @@ final class Courier {
 
         private void add(Copy.Temporary copy) {
             usesTemporaries = true;
-            long bytes = COPY_BYTES + copy.message().body().size();
-            unansweredBytes.addAndGet(bytes);
-            CompletableFuture<Void> answered = temporaries
-                    .add(copy.queue(), copy.message(), copy.delay())
-                    .thenAccept(added -> {
-                        unansweredBytes.addAndGet(-bytes);
-                        ended(Fate.of(added));
-                    });
+            endWith(
+                    temporaries.add(copy.queue(), copy.message(), copy.delay()).thenApply(Fate::of),
+                    copy.message().body().size());
             CompletableFuture<Void> behind = temporaries.pause(copy.queue());
             if (behind != null) {
-                forTemporaries = behind;
-            } else if (!answered.isDone() && unansweredBytes.get() > UNANSWERED_BYTES_MAX) {
-                forTemporaries = answered;
+                forAnswers = behind;
+            }
+        }
+
+        private void endWith(CompletableFuture<Fate> answer, long bodyBytes) {
+            long bytes = COPY_BYTES + bodyBytes;
+            unansweredBytes.addAndGet(bytes);
+            CompletableFuture<Void> answered = answer.thenAccept(ofCopy -> {
+                unansweredBytes.addAndGet(-bytes);
+                ended(ofCopy);
+            });
+            if (!answered.isDone() && unansweredBytes.get() > UNANSWERED_BYTES_MAX) {
+                forAnswers = answered;
             }
         }
 
