@@ -284,6 +284,20 @@ class AmqpDeadLettersIT extends AmqpCluster {
     }
 
     @Test
+    void shouldKeepTheWaitingLettersOfADeletedNamespace() throws Exception {
+        client.exchanges().declareNamespace("gone");
+        Channel channel = amqp.connect(cluster.amqpAddress(1), factory -> factory.setVirtualHost("gone"))
+                .createChannel();
+        channel.confirmSelect();
+        publish(channel, declare(channel, "delay", to("missing", AT_LEAST_ONCE)), 2);
+
+        client.exchanges().deleteNamespace("gone");
+
+        awaitRecords("_ns.gone.delay.declared.dlq", 2);
+        awaitDrained(1);
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void shouldSendTheLettersOfADeletedQueueFromItsNextLeader() throws Exception {
         Channel before = confirming(1);

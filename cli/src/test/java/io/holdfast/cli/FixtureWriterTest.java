@@ -66,6 +66,34 @@ class FixtureWriterTest {
         }
     }
 
+    @Test
+    void writeLetters() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("letters"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level < 3) {
+                    return;
+                }
+                StoredLetters letters = new StoredLetters(client);
+                letters.writeFirst();
+                node.stop(PATIENCE);
+                cluster.start(PATIENCE);
+                letters.writeSecond();
+                node.kill();
+                zip(
+                        node.dataDirectory(),
+                        Files.createDirectories(Path.of("src/test/resources/level-" + level))
+                                .resolve("ratis-letters.zip"));
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     /** Declarations in a checkpoint and in the log after it, and their backup. */
     @Test
     void writeDeclarations() throws Exception {

@@ -135,6 +135,14 @@ class FixturesTest {
         }
     }
 
+    @Test
+    void shouldSendTheLettersOfDeletedQueuesFromACheckpointAndTheLog() throws Exception {
+        try (Node node = OneNode.start(unzip(3, "ratis-letters"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredLetters(client).assertLettersArrive();
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("laterLevels")
     void shouldRestoreDeclarationsOnlyAfterAnUpgrade(int level) throws Exception {

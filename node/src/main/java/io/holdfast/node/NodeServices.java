@@ -125,7 +125,7 @@ final class NodeServices {
         RetainedMessages retained = new RetainedMessages(node, log, router);
         Topology topology = steps.started("topology", new Topology(node));
         LoggedQueues logged =
-                steps.started("logged queues", new LoggedQueues(node, queueGroups.local(), topology::lastConsumerLeft));
+                steps.started("logged queues", new LoggedQueues(node, queueGroups.local(), topology::deleteQueueOf));
         Broker.Queues queues = startDeclaredQueues(node, base, security, topology, logged, deadLetters, steps);
         broker = steps.started("broker", new Broker(node, queues, router, bus, operations::call, log.appends()));
         Publishing publishing = new Publishing(node, router, retained);
@@ -174,7 +174,7 @@ final class NodeServices {
                 new TemporaryQueues(node, base.channels, base.server, topology, queueGroups.temporaryLetters()));
         return new Broker.Queues(
                 topology,
-                steps.started("exchanges", new ExchangeServices(node, topology, logged, temporary, logged::unusedFor)),
+                steps.started("exchanges", new ExchangeServices(node, topology, logged, temporary, logged::expire)),
                 temporary,
                 steps.started(
                         "consumers", new NodeConsumers(node, security.guard().rates(), logged, temporary)),

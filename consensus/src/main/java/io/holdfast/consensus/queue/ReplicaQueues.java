@@ -16,6 +16,7 @@ import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.QueueRow;
+import io.holdfast.internal.v1.QueueSeal;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.subject.SubjectFilter;
 import java.util.List;
@@ -122,6 +123,24 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     /** The snapshots of which the partition has a state. Does not activate it. */
     public List<Long> snapshotIds() {
         return replica().ask(QueueTable.TYPE, open -> open.snapshots().ids(), SnapshotStates::ids);
+    }
+
+    /** See {@link QueueTable#sealedGroupId}. Cheap enough for each append. Does not activate the partition. */
+    public long sealedGroupId() {
+        return replica().isOpen()
+                ? replica().number(QueueTable.TYPE, QueueTable::sealedGroupId)
+                : replica()
+                        .ask(
+                                QueueTable.TYPE,
+                                QueueTable::sealedGroupId,
+                                stored -> QueueTable.head(stored).getSealedGroupId());
+    }
+
+    /** @param decidedTerm in another term nothing is written, because another leader may have served the queue meanwhile */
+    public CompletableFuture<?> seal(long groupId, QueueSeal seal, long decidedTerm) {
+        return coordinator.change(table -> term() != decidedTerm
+                ? null
+                : QueueCoordinator.operation(groupId).setSeal(seal).build());
     }
 
     private boolean isHibernatedAndSettled(long groupId) {

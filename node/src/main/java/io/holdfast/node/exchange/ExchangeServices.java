@@ -9,6 +9,7 @@ import io.holdfast.v1.PublishToExchangeRequest;
 import io.holdfast.v1.PublishToExchangeResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -20,18 +21,18 @@ public final class ExchangeServices implements AutoCloseable {
     private final QueueChanges queues;
     private final QueueLifetimes lifetimes;
 
-    /** @param unusedFor of a logged queue: the time without consumers and other use */
+    /** @param expire closes a logged queue that was unused for so long, or tells the time that it has left */
     public ExchangeServices(
             NodeContext node,
             Topology topology,
             QueueReader logged,
             QueueReader temporary,
-            Function<DeclaredQueue, CompletableFuture<Duration>> unusedFor) {
+            BiFunction<DeclaredQueue, Duration, CompletableFuture<Duration>> expire) {
         this.node = node;
         this.topology = topology;
         this.exchanges = new ExchangeChanges(node, topology);
         this.queues = new QueueChanges(node, topology, logged, temporary);
-        this.lifetimes = new QueueLifetimes(node, topology, unusedFor);
+        this.lifetimes = new QueueLifetimes(node, topology, expire);
     }
 
     /**

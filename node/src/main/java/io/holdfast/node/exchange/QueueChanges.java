@@ -7,6 +7,7 @@ import static io.holdfast.v1.Action.ACTION_DESCRIBE;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.request.AccessControl;
@@ -205,11 +206,12 @@ final class QueueChanges {
                 : countsSoon(context, queue).exceptionally(unreachable -> QueueCounts.getDefaultInstance());
         return counted.thenCompose(counts -> {
             if (conditions.ifUnused && counts.getConsumers() > 0) {
-                throw inUse(queue, "cancel its consumers first: ", " is in use", "consumers");
+                throw hasConsumers(queue);
             }
-            return (conditions.ifEmpty
-                            ? closeEmpty(context, queue, counts)
-                            : CompletableFuture.<Void>completedFuture(null))
+            if (conditions.ifEmpty && counts.getReady() > 0) {
+                throw hasMessages(queue);
+            }
+            return close(context, queue, conditions)
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)
@@ -219,16 +221,27 @@ final class QueueChanges {
         });
     }
 
-    /** A queue that the count already rules out is not disturbed. */
-    private CompletableFuture<Void> closeEmpty(RequestContext context, DeclaredQueue queue, QueueCounts counts) {
-        CompletableFuture<Boolean> closed = counts.getReady() > 0
-                ? CompletableFuture.completedFuture(false)
-                : reader(queue).closeIfEmpty(context, queue);
-        return closed.thenAccept(isClosed -> {
-            if (!isClosed) {
-                throw inUse(queue, "consume or purge its messages first: ", " is not empty", "messages");
-            }
-        });
+    /** Checks the conditions again, in one step with the end of the queue. */
+    private CompletableFuture<Void> close(RequestContext context, DeclaredQueue queue, Conditions conditions) {
+        boolean ifUnused = conditions.ifUnused && node.state().image().supports(FeatureLevel.THIRD);
+        if (!ifUnused && !conditions.ifEmpty) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return reader(queue)
+                .closeIf(context, queue, ifUnused, conditions.ifEmpty)
+                .thenAccept(isClosed -> {
+                    if (!isClosed) {
+                        throw conditions.ifEmpty ? hasMessages(queue) : hasConsumers(queue);
+                    }
+                });
+    }
+
+    private static Refusal hasConsumers(DeclaredQueue queue) {
+        return inUse(queue, "cancel its consumers first: ", " is in use", "consumers");
+    }
+
+    private static Refusal hasMessages(DeclaredQueue queue) {
+        return inUse(queue, "consume or purge its messages first: ", " is not empty", "messages");
     }
 
     private static Refusal inUse(DeclaredQueue queue, String advice, String state, String has) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Ends the queues that nothing else ends: temporary ones whose connection, process or node is gone, and logged ones with {@code x-expires}.
@@ -30,7 +30,7 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
     private final NodeContext node;
     private final ClusterState state;
     private final Topology topology;
-    private final Function<DeclaredQueue, CompletableFuture<Duration>> unusedFor;
+    private final BiFunction<DeclaredQueue, Duration, CompletableFuture<Duration>> expire;
     private final Map<TemporaryPlace, Map<Long, DeclaredQueue>> temporary = new ConcurrentHashMap<>();
     private final Set<TemporaryPlace> clearing = ConcurrentHashMap.newKeySet();
     private final Map<Long, Expiring> expiring = new ConcurrentHashMap<>();
@@ -57,11 +57,13 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
     }
 
     QueueLifetimes(
-            NodeContext node, Topology topology, Function<DeclaredQueue, CompletableFuture<Duration>> unusedFor) {
+            NodeContext node,
+            Topology topology,
+            BiFunction<DeclaredQueue, Duration, CompletableFuture<Duration>> expire) {
         this.node = node;
         this.state = node.state();
         this.topology = topology;
-        this.unusedFor = unusedFor;
+        this.expire = expire;
         topology.listen(this);
         rounds = new RepeatedTask(
                 this::round,
@@ -140,10 +142,8 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
 
     private void expireIfUnused(Expiring one) {
         one.isAsked = true;
-        unusedFor.apply(one.queue).whenComplete((unused, failure) -> {
-            long leftNanos = failure != null
-                    ? COUNT_AGAIN.toNanos()
-                    : one.after.minus(unused).toNanos();
+        expire.apply(one.queue, one.after).whenComplete((left, failure) -> {
+            long leftNanos = failure != null ? COUNT_AGAIN.toNanos() : left.toNanos();
             if (leftNanos <= 0) {
                 topology.delete(one.queue);
             } else {

@@ -98,12 +98,10 @@ public final class Topology implements AutoCloseable {
         return removal.remove(List.of(queue));
     }
 
-    /** Deletes the queue of this group, if it has one that is auto-delete. */
-    public CompletableFuture<Void> lastConsumerLeft(GroupRow group) {
+    /** Deletes the queue of this group, if it has one. */
+    public CompletableFuture<Void> deleteQueueOf(GroupRow group) {
         DeclaredQueue queue = view().queueOf(group);
-        return queue != null && queue.getDeclaration().getAutoDelete()
-                ? delete(queue)
-                : CompletableFuture.completedFuture(null);
+        return queue != null ? delete(queue) : CompletableFuture.completedFuture(null);
     }
 
     QueueHosts hosts() {

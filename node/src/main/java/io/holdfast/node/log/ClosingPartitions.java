@@ -1,8 +1,13 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Holds back the results of appends to partitions whose topic is about to be deleted because it is empty. So each record is either counted,
- * or not confirmed. In the memory of the leader only. Any thread.
+ * or not confirmed. A hold is in the memory of the leader only; the seal of a queue is replicated. Any thread.
  */
 public final class ClosingPartitions {
     /** Longer than a node tries to delete a topic. */
@@ -48,10 +53,25 @@ public final class ClosingPartitions {
             return hold.thenComposeAsync(ended -> confirm(partition, result));
         }
         try {
+            checkNotSealed(partition);
             state.checkNotDeleted(partition);
             return CompletableFuture.completedFuture(result);
         } catch (Refusal deleted) { // a reader can have got the records
             return CompletableFuture.failedFuture(deleted.withUnknownOutcome());
+        }
+    }
+
+    /** The sender repeats the append, and then learns of the deletion. */
+    private void checkNotSealed(GroupId partition) {
+        MetadataImage image = state.image();
+        PartitionReplica replica = state.replica(partition);
+        GroupRow sealed =
+                replica == null ? null : image.groups().get(replica.queues().sealedGroupId());
+        DeclaredQueue queue = sealed == null ? null : image.namespaces().queueOf(sealed);
+        if (queue != null && queue.getLogged().getOwnsTopic()) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: the queue of this topic is being deleted");
         }
     }
 }

@@ -21,10 +21,13 @@ public interface QueueReader {
     CompletableFuture<QueueCounts> counts(RequestContext context, DeclaredQueue queue, boolean isUse);
 
     /**
-     * Prepares the deletion of a queue that has no ready messages: it confirms no further ones. Completes with false, and changes nothing, if
-     * it has some.
+     * Prepares the deletion of a queue that meets one or both of these conditions: it takes no further messages or consumers. Otherwise it
+     * completes with false, and changes nothing.
+     *
+     * @param isUnused it has no consumers; needs feature level 3
+     * @param isEmpty it has no ready messages
      */
-    CompletableFuture<Boolean> closeIfEmpty(RequestContext context, DeclaredQueue queue);
+    CompletableFuture<Boolean> closeIf(RequestContext context, DeclaredQueue queue, boolean isUnused, boolean isEmpty);
 
     /** Removes the messages that no consumer holds, and returns their number. */
     CompletableFuture<Long> purge(RequestContext context, DeclaredQueue queue);

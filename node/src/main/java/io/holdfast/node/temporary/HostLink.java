@@ -111,7 +111,10 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
                 onQueue(call, QueueAccess::get, (event, got) -> got.ifPresent(held -> event.setGot(hold(held))));
             case COUNT -> onQueue(call, queue -> queue.counts(call.getCount()), TemporaryEvent.Builder::setCounts);
             case PURGE -> onQueue(call, QueueAccess::purge, TemporaryEvent.Builder::setPurged);
-            case CLOSE_IF_EMPTY -> onQueue(call, QueueAccess::closeIfEmpty, TemporaryEvent.Builder::setClosed);
+            case CLOSE_IF_EMPTY ->
+                onQueue(call, queue -> queue.closeIf(false, true), TemporaryEvent.Builder::setClosed);
+            case CLOSE_IF_UNUSED ->
+                onQueue(call, queue -> queue.closeIf(true, call.getCloseIfUnused()), TemporaryEvent.Builder::setClosed);
             case SYNC -> answer(call, DONE, (event, nothing) -> {});
             default -> refuse(call, Refusal.invalid("upgrade the node of this queue: it does not know the call"));
         }

@@ -133,13 +133,13 @@ final class MemoryQueue implements QueueAccess {
     }
 
     @Override
-    public CompletableFuture<Boolean> closeIfEmpty() {
+    public CompletableFuture<Boolean> closeIf(boolean isUnused, boolean isEmpty) {
         return step(now -> {
-            boolean isEmpty = contents.ready() == 0;
-            if (isEmpty) {
+            boolean ends = (!isUnused || takers.size() == 0) && (!isEmpty || contents.ready() == 0);
+            if (ends) {
                 abandon();
             }
-            return CompletableFuture.completedFuture(isEmpty);
+            return CompletableFuture.completedFuture(ends);
         });
     }
 

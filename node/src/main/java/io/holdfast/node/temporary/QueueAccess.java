@@ -22,8 +22,8 @@ interface QueueAccess {
 
     CompletableFuture<QueueCounts> counts(boolean isUse);
 
-    /** Ends the queue, unless it has ready messages. */
-    CompletableFuture<Boolean> closeIfEmpty();
+    /** Ends the queue if it meets the conditions: no consumers, no ready messages, or both. */
+    CompletableFuture<Boolean> closeIf(boolean isUnused, boolean isEmpty);
 
     CompletableFuture<Long> purge();
 }

@@ -66,8 +66,9 @@ final class RemoteQueue implements QueueAccess {
     }
 
     @Override
-    public CompletableFuture<Boolean> closeIfEmpty() {
-        return link.ask(call().setCloseIfEmpty(true)).thenApply(TemporaryEvent::getClosed);
+    public CompletableFuture<Boolean> closeIf(boolean isUnused, boolean isEmpty) {
+        return link.ask(isUnused ? call().setCloseIfUnused(isEmpty) : call().setCloseIfEmpty(true))
+                .thenApply(TemporaryEvent::getClosed);
     }
 
     @Override

@@ -135,8 +135,9 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Boolean> closeIfEmpty(RequestContext context, DeclaredQueue queue) {
-        return on(queue, QueueAccess::closeIfEmpty);
+    public CompletableFuture<Boolean> closeIf(
+            RequestContext context, DeclaredQueue queue, boolean isUnused, boolean isEmpty) {
+        return on(queue, access -> access.closeIf(isUnused, isEmpty));
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class QueueTable implements ReplicatedTable {
     private final SnapshotStates snapshots = new SnapshotStates();
 
     private long clockMs;
+    private volatile long sealedGroupId;
 
     @Override
     public QueueReply apply(ByteString command, AppliedEntry entry) throws IOException {
@@ -71,6 +72,12 @@ public final class QueueTable implements ReplicatedTable {
         long stable = entry.stableOffset();
         long groupId = operation.getGroupId();
         QueueResult.Builder result = QueueResult.newBuilder();
+        if (operation.hasSeal()) {
+            if (!operation.getSeal().hasLogEnd() || operation.getSeal().getLogEnd() == endOfLog) {
+                sealedGroupId = Math.max(sealedGroupId, groupId);
+            }
+            return result.build();
+        }
         if (operation.hasDeleteSnapshotId()) {
             snapshots.delete(operation.getDeleteSnapshotId());
             return result.build();
@@ -226,6 +233,11 @@ public final class QueueTable implements ReplicatedTable {
         return snapshots;
     }
 
+    /** See {@link QueueClockRow#getSealedGroupId}. A topic has one declared queue at a time. Any thread. */
+    public long sealedGroupId() {
+        return sealedGroupId;
+    }
+
     public long clockMs() {
         return clockMs;
     }
@@ -260,8 +272,9 @@ public final class QueueTable implements ReplicatedTable {
     // ---- rows
 
     private static QueueTable load(ComponentRows rows) throws IOException {
-        byte[] clock = rows.get(rows.headKey());
-        QueueTable table = of(clock == null ? 0 : QueueClockRow.parseFrom(clock).getClockMs(), List.of());
+        QueueClockRow head = head(rows);
+        QueueTable table = of(head.getClockMs(), List.of());
+        table.sealedGroupId = head.getSealedGroupId();
         List<QueueRow.Builder> groups = new ArrayList<>();
         rows.readAll((key, value) -> {
             if (SnapshotStates.isKey(key)) {
@@ -275,6 +288,12 @@ public final class QueueTable implements ReplicatedTable {
         });
         groups.forEach(row -> table.states.put(row.getGroupId(), QueueState.of(row.build())));
         return table;
+    }
+
+    /** The stored row that belongs to no group. */
+    public static QueueClockRow head(ComponentRows rows) throws IOException {
+        byte[] row = rows.get(rows.headKey());
+        return row == null ? QueueClockRow.getDefaultInstance() : QueueClockRow.parseFrom(row);
     }
 
     public static QueueTable of(long clockMs, List<QueueRow> rows) {
@@ -297,11 +316,14 @@ public final class QueueTable implements ReplicatedTable {
 
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
-        if (clockMs > 0) {
+        if (clockMs > 0 || sealedGroupId != 0) {
             rows.put(
                     checkpoint,
                     rows.headKey(),
-                    QueueClockRow.newBuilder().setClockMs(clockMs).build());
+                    QueueClockRow.newBuilder()
+                            .setClockMs(clockMs)
+                            .setSealedGroupId(sealedGroupId)
+                            .build());
         }
         closed.forEach(state -> storeRuns(rows, checkpoint, state));
         closed.clear();

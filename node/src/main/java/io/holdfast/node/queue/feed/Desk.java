@@ -1,6 +1,7 @@
 package io.holdfast.node.queue.feed;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.Demand;
@@ -13,13 +14,16 @@ import io.holdfast.internal.v1.Attendance;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.HeldLeases;
 import io.holdfast.internal.v1.LeasedRange;
+import io.holdfast.internal.v1.QueueSeal;
 import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.TakeMode;
 import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePartition;
@@ -28,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +78,7 @@ final class Desk {
 
     private long term = -1;
     private boolean isCallingRoll;
+    private boolean isSealing;
     private boolean hadConsumers;
     private long usedNanos;
 
@@ -222,6 +228,41 @@ final class Desk {
         });
     }
 
+    /** Completes with whether the queue is sealed. From the check of its use on, it serves no call, so no client can come in between. */
+    CompletableFuture<Boolean> seal(SealQueueRequest request) {
+        if (isSealed()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return replica.queues().whenActive().thenCompose(ok -> barrier()).thenCompose(ok -> {
+            if (!request.getIfEmpty()) {
+                return sealIfUnused(request, QueueSeal.getDefaultInstance());
+            }
+            QueueSeal seal =
+                    QueueSeal.newBuilder().setLogEnd(replica.stableOffset()).build();
+            return counts(false)
+                    .thenCompose(counts -> counts.getReady() > 0
+                            ? CompletableFuture.completedFuture(false)
+                            : sealIfUnused(request, seal));
+        });
+    }
+
+    private CompletableFuture<Boolean> sealIfUnused(SealQueueRequest request, QueueSeal seal) {
+        return call(() -> {
+            long unusedMs = TimeUnit.NANOSECONDS.toMillis(serial.nanoTime() - usedNanos);
+            if (request.hasUnusedMs() && (seats.consumers() > 0 || unusedMs < request.getUnusedMs())) {
+                return CompletableFuture.completedFuture(false);
+            }
+            CompletableFuture<?> written = replica.queues().seal(groupId, seal, term);
+            isSealing = true;
+            return written.whenCompleteAsync((ok, failure) -> isSealing = false, serial::submit)
+                    .thenApply(ok -> isSealed());
+        });
+    }
+
+    private boolean isSealed() {
+        return replica.queues().sealedGroupId() == groupId;
+    }
+
     /** Call it about once per second. */
     void tick() {
         serial.run(() -> {
@@ -244,6 +285,11 @@ final class Desk {
     private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(ok -> {
+            if (isSealing || isSealed()) {
+                replica.queues().whenActive(); // the leader of an open partition completes the deletion
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: the queue is being deleted");
+            }
             removeGone();
             return work.get();
         });

@@ -1,6 +1,8 @@
 package io.holdfast.node.queue.feed;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.KeptLeases;
 import io.holdfast.consensus.queue.ReplicaQueues;
@@ -13,6 +15,8 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueFeedServiceGrpc;
 import io.holdfast.internal.v1.RollCallRequest;
 import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.SealQueueRequest;
+import io.holdfast.internal.v1.SealQueueResponse;
 import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.node.metadata.ClusterState;
@@ -20,9 +24,11 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueCounts;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -45,9 +51,11 @@ final class Desks {
     private final LocalQueues queues;
     private final GoneFeeds gone;
     private final Function<RollCallRequest, RollCallResponse> ownFeeds;
-    private final Function<GroupRow, CompletableFuture<?>> lastConsumerLeft;
+    private final Function<GroupRow, CompletableFuture<?>> deleteQueue;
     private final Timer timer;
     private final Map<Place, Desk> desks = new ConcurrentHashMap<>();
+    /** Ids of the sealed groups that {@link #tick} is deleting. */
+    private final Set<Long> deleting = ConcurrentHashMap.newKeySet();
 
     private record Place(long groupId, int partition) {}
 
@@ -56,13 +64,13 @@ final class Desks {
             LocalQueues queues,
             GoneFeeds gone,
             Function<RollCallRequest, RollCallResponse> ownFeeds,
-            Function<GroupRow, CompletableFuture<?>> lastConsumerLeft) {
+            Function<GroupRow, CompletableFuture<?>> deleteQueue) {
         this.node = node;
         this.state = node.state();
         this.queues = queues;
         this.gone = gone;
         this.ownFeeds = ownFeeds;
-        this.lastConsumerLeft = lastConsumerLeft;
+        this.deleteQueue = deleteQueue;
         timer = Timer.of(node.timer(), node.executor());
     }
 
@@ -72,6 +80,7 @@ final class Desks {
                 .unary(QueueFeedServiceGrpc.getAttendMethod(), (context, request) -> attend(request))
                 .unary(QueueFeedServiceGrpc.getTakeMethod(), (context, request) -> take(request))
                 .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request))
+                .unary(QueueFeedServiceGrpc.getSealQueueMethod(), (context, request) -> seal(request))
                 .unary(
                         QueueFeedServiceGrpc.getRollCallMethod(),
                         (context, request) -> CompletableFuture.completedFuture(ownFeeds.apply(request)))
@@ -122,6 +131,13 @@ final class Desks {
                 });
     }
 
+    CompletableFuture<SealQueueResponse> seal(SealQueueRequest request) {
+        return desk(request.getGroupId(), 0)
+                .seal(request)
+                .thenApply(isSealed ->
+                        SealQueueResponse.newBuilder().setSealed(isSealed).build());
+    }
+
     private Desk deskFor(String member, long groupId, int partition) {
         Desk desk = desk(groupId, partition);
         gone.called(desk.replica().group().group(), new KeptLeases.Holder(groupId, member));
@@ -158,6 +174,19 @@ final class Desks {
                 desk.close();
             }
         });
+        state.openReplicas().forEach(this::deleteSealed);
+    }
+
+    /** The node that has asked for a seal can fail before it deletes the queue. */
+    private void deleteSealed(PartitionReplica replica) {
+        try {
+            GroupRow group = state.image().groups().get(replica.queues().sealedGroupId());
+            if (group != null && state.leads(replica) && deleting.add(group.getGroupId())) {
+                deleteQueue.apply(group).thenRun(() -> deleting.remove(group.getGroupId()));
+            }
+        } catch (Refusal closedMeanwhile) {
+            // The next leader continues.
+        }
     }
 
     private final class Surroundings implements Desk.Surroundings {
@@ -209,28 +238,32 @@ final class Desks {
         }
 
         /**
-         * Counts first, which confirms that this node still leads: to a leader that is cut off, all other feeds seem to have gone. After a
+         * Checks first, which confirms that this node still leads: to a leader that is cut off, all other feeds seem to have gone. After a
          * failure, it tries again as long as this node leads.
          */
         @Override
         public CompletableFuture<?> lastConsumerLeft() {
             Desk desk = desks.get(new Place(first.getGroupId(), partition));
-            if (partition != 0 || desk == null) {
+            DeclaredQueue queue = state.image().namespaces().queueOf(first);
+            if (partition != 0
+                    || desk == null
+                    || queue == null
+                    || !queue.getDeclaration().getAutoDelete()) {
                 return CompletableFuture.completedFuture(null);
             }
-            return desk.counts(false)
-                    .thenComposeAsync(this::reportIfUnused, node.executor())
-                    .exceptionally(failure -> {
-                        LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
-                        timer.schedule(this::lastConsumerLeft, RETRY_NANOS);
-                        return null;
-                    });
+            CompletableFuture<Boolean> isUnused = Serial.caught(() -> state.image()
+                            .supports(FeatureLevel.THIRD)
+                    ? desk.seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
+                    : desk.counts(false).thenApply(counts -> counts.getConsumers() == 0));
+            return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
+                LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
+                timer.schedule(this::lastConsumerLeft, RETRY_NANOS);
+                return null;
+            });
         }
 
-        private CompletableFuture<Void> reportIfUnused(QueueCounts counts) {
-            return counts.getConsumers() > 0
-                    ? CompletableFuture.completedFuture(null)
-                    : lastConsumerLeft.apply(group()).thenAccept(ok -> {});
+        private CompletableFuture<Void> deleteIf(boolean isUnused) {
+            return isUnused ? deleteQueue.apply(group()).thenAccept(ok -> {}) : CompletableFuture.completedFuture(null);
         }
     }
 }

@@ -12,6 +12,8 @@ import io.holdfast.internal.v1.PurgePartitionRequest;
 import io.holdfast.internal.v1.PurgePartitionResponse;
 import io.holdfast.internal.v1.QueueFeedServiceGrpc;
 import io.holdfast.internal.v1.QueueNodeServiceGrpc;
+import io.holdfast.internal.v1.SealQueueRequest;
+import io.holdfast.internal.v1.SealQueueResponse;
 import io.holdfast.internal.v1.SettlePartitionRequest;
 import io.holdfast.internal.v1.SettlePartitionResponse;
 import io.holdfast.internal.v1.TakeRequest;
@@ -95,6 +97,16 @@ final class LeaderCalls implements Leaders {
                         QueueFeedServiceGrpc.getCountQueueMethod(),
                         request))
                 .thenApplyAsync(CountQueueResponse::getCounts, node.executor());
+    }
+
+    CompletableFuture<Boolean> seal(SealQueueRequest request) {
+        return untilAnswered(() -> at(
+                        request.getGroupId(),
+                        0,
+                        context -> desks.seal(request),
+                        QueueFeedServiceGrpc.getSealQueueMethod(),
+                        request))
+                .thenApplyAsync(SealQueueResponse::getSealed, node.executor());
     }
 
     /** A purge that is repeated with the same id has no further effect. */

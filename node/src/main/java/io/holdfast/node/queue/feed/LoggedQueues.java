@@ -3,6 +3,7 @@ package io.holdfast.node.queue.feed;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.CountQueueRequest;
@@ -11,6 +12,7 @@ import io.holdfast.internal.v1.PurgePartitionRequest;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.RollCallRequest;
 import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.HeldMessage;
@@ -66,14 +68,13 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     private record Wanted(Feed feed, long lastNanos) {}
 
-    /** @param lastConsumerLeft runs at the leader of a group's first partition; after a failure, it runs again */
-    public LoggedQueues(
-            NodeContext node, LocalQueues queues, Function<GroupRow, CompletableFuture<?>> lastConsumerLeft) {
+    /** @param deleteQueue deletes the declared queue of a group, and never fails */
+    public LoggedQueues(NodeContext node, LocalQueues queues, Function<GroupRow, CompletableFuture<?>> deleteQueue) {
         this.node = node;
         state = node.state();
         timer = Timer.of(node.timer(), node.executor());
         GoneFeeds gone = new GoneFeeds(state, timer::nanoTime);
-        desks = new Desks(node, queues, gone, this::rollCall, lastConsumerLeft);
+        desks = new Desks(node, queues, gone, this::rollCall, deleteQueue);
         leaders = new LeaderCalls(node, desks, queues);
         node.api().addInternal(desks.service());
         checkedGroups = state.image().groups();
@@ -120,8 +121,19 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                         .build());
     }
 
+    /** Seals the queue if it has not been used for so long. Completes with the time that it has left, which is positive if it stays. */
+    public CompletableFuture<Duration> expire(DeclaredQueue queue, Duration after) {
+        return unusedFor(queue).thenCompose(unused -> {
+            if (unused.compareTo(after) < 0 || !state.image().supports(FeatureLevel.THIRD)) {
+                return CompletableFuture.completedFuture(after.minus(unused));
+            }
+            return seal(queue, SealQueueRequest.newBuilder().setUnusedMs(after.toMillis()))
+                    .thenApply(isSealed -> isSealed ? Duration.ZERO : after);
+        });
+    }
+
     /** For how long the queue has had no consumer and no other use. */
-    public CompletableFuture<Duration> unusedFor(DeclaredQueue queue) {
+    private CompletableFuture<Duration> unusedFor(DeclaredQueue queue) {
         return Serial.caught(() -> leaders.count(CountQueueRequest.newBuilder()
                         .setGroupId(group(queue).getGroupId())
                         .setOnlyUse(true)
@@ -130,9 +142,34 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                         Duration.ofNanos(counts.getConsumers() > 0 ? 0 : Durations.toNanos(counts.getUnusedFor())));
     }
 
-    /** A topic that outlives the queue keeps its records, and stays open. */
+    /** A seal covers the consumers, and the records of the first partition. */
     @Override
-    public CompletableFuture<Boolean> closeIfEmpty(RequestContext context, DeclaredQueue queue) {
+    public CompletableFuture<Boolean> closeIf(
+            RequestContext context, DeclaredQueue queue, boolean isUnused, boolean isEmpty) {
+        MetadataImage image = state.image();
+        if (!image.supports(FeatureLevel.THIRD)) {
+            return holdIfEmpty(queue);
+        }
+        SealQueueRequest.Builder request = SealQueueRequest.newBuilder().setIfEmpty(isEmpty);
+        if (isUnused) {
+            request.setUnusedMs(0);
+        }
+        if (!isEmpty || image.partition(queue.getLogged().getTopicId(), 1) == null) {
+            return seal(queue, request);
+        }
+        return holdIfEmpty(queue)
+                .thenCompose(isHeld ->
+                        isHeld ? seal(queue, request.clearIfEmpty()) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<Boolean> seal(DeclaredQueue queue, SealQueueRequest.Builder request) {
+        return about(
+                queue,
+                leaders.seal(request.setGroupId(queue.getLogged().getGroupId()).build()));
+    }
+
+    /** A topic that outlives the queue keeps its records, and stays open. */
+    private CompletableFuture<Boolean> holdIfEmpty(DeclaredQueue queue) {
         return inEachPartition(
                         queue,
                         (groupId, partition) -> leaders.count(CountQueueRequest.newBuilder()
@@ -162,20 +199,23 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     private <T> CompletableFuture<List<T>> inEachPartition(
             DeclaredQueue queue, BiFunction<Long, Integer, CompletableFuture<T>> call) {
-        return Serial.caught(() -> {
-                    GroupRow group = group(queue);
-                    return GrpcFutures.all(IntStream.range(0, state.topic(group).getAssignmentsCount())
-                            .mapToObj(partition -> call.apply(group.getGroupId(), partition))
-                            .toList());
-                })
-                .exceptionally(failure -> {
-                    Refusal refusal = Errors.refusal(failure);
-                    throw switch (refusal.reason()) {
-                        case ERROR_REASON_GROUP_NOT_FOUND, ERROR_REASON_TOPIC_DELETED ->
-                            deleted(queue.getDeclaration().getName());
-                        default -> refusal;
-                    };
-                });
+        return about(queue, Serial.caught(() -> {
+            GroupRow group = group(queue);
+            return GrpcFutures.all(IntStream.range(0, state.topic(group).getAssignmentsCount())
+                    .mapToObj(partition -> call.apply(group.getGroupId(), partition))
+                    .toList());
+        }));
+    }
+
+    private static <T> CompletableFuture<T> about(DeclaredQueue queue, CompletableFuture<T> call) {
+        return call.exceptionally(failure -> {
+            Refusal refusal = Errors.refusal(failure);
+            throw switch (refusal.reason()) {
+                case ERROR_REASON_GROUP_NOT_FOUND, ERROR_REASON_TOPIC_DELETED ->
+                    deleted(queue.getDeclaration().getName());
+                default -> refusal;
+            };
+        });
     }
 
     private QueueName name(DeclaredQueue queue) {
