@@ -136,6 +136,7 @@ class FixtureWriterTest {
                 StoredSessions sessions = new StoredSessions(client, node.host());
                 sessions.writeFirst();
                 new StoredSubscriptionPages(level, client, node.host()).write();
+                new StoredFormerHomes(level, client, node.host()).write();
                 node.stop(PATIENCE);
                 cluster.start(PATIENCE);
                 sessions.writeSecond();

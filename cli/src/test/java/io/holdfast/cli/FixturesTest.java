@@ -215,6 +215,7 @@ class FixturesTest {
                     .returns("meters.display", SessionStatus.Will::subject);
             new StoredSessions(client, host).assertSessionsContinue();
             new StoredSubscriptionPages(level, client, host).assertKept();
+            new StoredFormerHomes(level, client, host).assertKept();
         }
     }
 
@@ -242,6 +243,7 @@ class FixturesTest {
 
             new StoredSessions(client, host).assertSessionsContinue();
             new StoredSubscriptionPages(level, client, host).assertKept();
+            new StoredFormerHomes(level, client, host).assertKept();
         }
     }
 

@@ -119,7 +119,7 @@ record StoredSessions(HoldfastClient client, String host) {
         assertThat(answer.variableHeader().isSessionPresent()).as("%s", answer).isTrue();
     }
 
-    private static MqttProperties property(int id, int value) {
+    static MqttProperties property(int id, int value) {
         MqttProperties properties = new MqttProperties();
         properties.add(new IntegerProperty(id, value));
         return properties;
@@ -129,7 +129,7 @@ record StoredSessions(HoldfastClient client, String host) {
         return message(POWER, "unreleased", EXACTLY_ONCE).messageId(UNRELEASED_ID);
     }
 
-    private static MqttMessageBuilders.PublishBuilder message(String name, String text, MqttQoS qos) {
+    static MqttMessageBuilders.PublishBuilder message(String name, String text, MqttQoS qos) {
         return MqttMessageBuilders.publish()
                 .topicName(name)
                 .qos(qos)
@@ -137,7 +137,7 @@ record StoredSessions(HoldfastClient client, String host) {
                 .payload(Unpooled.copiedBuffer(text, UTF_8));
     }
 
-    private static void store(MqttWire wire, MqttMessageBuilders.PublishBuilder message) throws IOException {
+    static void store(MqttWire wire, MqttMessageBuilders.PublishBuilder message) throws IOException {
         MqttMessage answer = wire.ask(message.build());
         assertThat(answer.variableHeader())
                 .isInstanceOfSatisfying(

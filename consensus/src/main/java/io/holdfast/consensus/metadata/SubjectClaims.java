@@ -46,9 +46,10 @@ public final class SubjectClaims {
     }
 
     /** Notes in a changed topic which claims have begun or ended. */
-    static TopicRow recorded(TopicRow topic, List<String> listedBefore, long nowMs) {
+    static TopicRow recorded(TopicRow topic, List<String> listedBefore, List<EndedClaim> restored, long nowMs) {
         List<String> listed = topic.getConfig().getSubjectsList();
-        List<EndedClaim> ended = new ArrayList<>(topic.getEndedClaimsList());
+        List<EndedClaim> ended = new ArrayList<>(restored);
+        ended.addAll(topic.getEndedClaimsList());
         listedBefore.stream()
                 .filter(filter -> !listed.contains(filter))
                 .forEach(filter -> ended.add(EndedClaim.newBuilder()

@@ -112,7 +112,8 @@ final class TopicCommands {
         TopicRow entered = command.hasEntry() ? Projects.withEntry(existing, command.getEntry()) : existing;
         if (replicas == existing.getReplicas()
                 && command.getConfig().equals(existing.getConfig())
-                && entered.getEntry().equals(existing.getEntry())) {
+                && entered.getEntry().equals(existing.getEntry())
+                && command.getRestoredClaimsCount() == 0) {
             return image;
         }
         if (replicas != existing.getReplicas()) {
@@ -126,7 +127,8 @@ final class TopicCommands {
                 .setVersion(context.index())
                 .build();
         if (command.getRecordsClaims()) {
-            topic = SubjectClaims.recorded(topic, existing.getConfig().getSubjectsList(), context.nowMs());
+            topic = SubjectClaims.recorded(
+                    topic, existing.getConfig().getSubjectsList(), command.getRestoredClaimsList(), context.nowMs());
         }
         context.reply().setTopic(topic);
         return image.with(context.index(), topics.with(topic));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The subjects that a subscriber gets from one topic: those that it has asked for, and whose home the topic is. A topic can hold others,
  * which permissions on subjects do not open: its own name, and whatever it stored while it listed nothing. When a claim ends, the records
- * that were stored until then still count. One thread at a time claims; any thread asks.
+ * that were stored until then still count, and so do writes that were on their way. One thread at a time claims; any thread asks.
  */
 public final class HomeSubjects {
     /** By which the clocks of nodes may differ. */
@@ -29,7 +29,8 @@ public final class HomeSubjects {
         Map<SubjectFilter, Long> next = new HashMap<>(claimedUntilMs);
         next.replaceAll((claim, untilMs) -> Math.min(untilMs, nowMs + CLOCK_MARGIN_MS));
         if (claims != null) {
-            claims.endedMs().forEach((claim, endedMs) -> next.merge(claim, endedMs + CLOCK_MARGIN_MS, Math::max));
+            claims.endedMs()
+                    .forEach((claim, endedMs) -> next.merge(claim, endedMs + HomeOrder.LATE_WRITES_MS, Math::max));
             for (SubjectFilter claim : claims.filters()) {
                 if (filters.stream().anyMatch(claim::overlaps)) {
                     next.put(claim, Long.MAX_VALUE);

@@ -102,7 +102,9 @@ public final class Retention implements AutoCloseable {
 
     private Candidate look(TopicRow topic, PartitionReplica replica) {
         TopicConfig config = topic.getConfig();
-        boolean rejects = config.getRejectWhenFull() || config.getProtectUnsettled() || isHeldByRelay(replica);
+        boolean rejects = config.getRejectWhenFull()
+                || config.getProtectUnsettled()
+                || isHeldByRelay(replica, config.getRetainBytes());
         replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
         long limit = replica.log().startOffset();
         if (config.hasRetainFor()) {
@@ -121,10 +123,10 @@ public final class Retention implements AutoCloseable {
         return new Candidate(topic, replica, Math.max(limit, bySize), limit, bySize, groups, settled);
     }
 
-    /** Whether the oldest record waits for a bound queue that does not take it. */
-    private static boolean isHeldByRelay(PartitionReplica replica) {
+    /** Whether a record beyond the size limit waits for a bound queue that does not take it. */
+    private static boolean isHeldByRelay(PartitionReplica replica, long bytesMax) {
         return replica.relay().isBlocked()
-                && replica.relay().needed() <= replica.log().startOffset();
+                && replica.relay().needed() <= replica.log().offsetKeeping(bytesMax);
     }
 
     /** Aborted records alone fill no partition: consumer groups move past them only with a later record. */

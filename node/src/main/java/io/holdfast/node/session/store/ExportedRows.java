@@ -58,6 +58,8 @@ final class ExportedRows {
         Claims.checkClientId(session.getClientId());
         try {
             SessionBackup backup = SessionBackup.parseFrom(session.getState());
+            backup.getEndedClaimsList()
+                    .forEach(ended -> SubjectFilter.parse(ended.getClaim().getFilter()));
             SessionRow row = backup.getRow();
             int bytes = row.getPagesList().stream()
                     .mapToInt(SubscriptionPage::getSerializedSize)

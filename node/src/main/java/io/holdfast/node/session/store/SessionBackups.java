@@ -56,7 +56,11 @@ final class SessionBackups {
             List<ExportedSession> all = page.items().stream()
                     .map(row -> ExportedSession.newBuilder()
                             .setClientId(row.getClientId())
-                            .setState(ExportedRows.of(row, this::nameOf).toByteString())
+                            .setState(ExportedRows.of(row, this::nameOf).toBuilder()
+                                    .addAllEndedClaims(
+                                            ExportedClaims.of(row, node.state().image()))
+                                    .build()
+                                    .toByteString())
                             .build())
                     .toList();
             List<ExportedSession> fitting = ResponseSize.fitting(all);
@@ -86,7 +90,8 @@ final class SessionBackups {
         if (backups.stream().anyMatch(backup -> backup.getRow().getPagesCount() > 0)) {
             FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "a session with many subscriptions");
         }
-        return topics(context, backups)
+        return ExportedClaims.restore(node, context, backups)
+                .thenCompose(ok -> topics(context, backups))
                 .thenCompose(topics -> {
                     List<SessionRow> rows = backups.stream()
                             .map(backup -> ExportedRows.restored(backup, topics))
