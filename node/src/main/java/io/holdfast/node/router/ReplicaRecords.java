@@ -18,7 +18,11 @@ public final class ReplicaRecords {
      * @throws io.holdfast.consensus.Refusal if they cannot be read
      */
     public static long read(PartitionReplica replica, long from, long until, ObjLongConsumer<LogRecord> reader) {
-        LogSlice slice = replica.log().read(from, until, READ_BYTES_MAX);
+        return read(replica.log().read(from, until, READ_BYTES_MAX), from, until, reader);
+    }
+
+    /** The same for a slice that the caller has read. */
+    public static long read(LogSlice slice, long from, long until, ObjLongConsumer<LogRecord> reader) {
         for (LogSlice.Part part : slice.parts()) {
             RecordBatch batch = new RecordBatch(part.bytes());
             long first = Math.max(from, part.entry().baseOffset());

@@ -3,8 +3,8 @@ package io.holdfast.node.session.retention;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.router.FallbackTopic;
+import io.holdfast.node.router.ReplicaRecords;
 import io.holdfast.record.LogRecord;
-import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.subject.FilterMap;
@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,10 +50,6 @@ final class OverdueRecords {
     private long passedOffset;
     private long passNanos = System.nanoTime() - PASS_NANOS_MAX;
 
-    private interface Visitor {
-        void visit(long offset, LogRecord record);
-    }
-
     OverdueRecords(PartitionReplica replica, long bytesMax) {
         this.replica = replica;
         this.bytesMax = bytesMax;
@@ -74,7 +71,7 @@ final class OverdueRecords {
                 readers.lowestOffset(), Math.max(firstAwaited, replica.log().startOffset()));
         List<Long> awaited = new ArrayList<>();
         while (at < untilOffset && awaited.isEmpty()) {
-            at = read(at, untilOffset, (offset, record) -> {
+            at = read(at, untilOffset, (record, offset) -> {
                 if (awaited.isEmpty()
                         && (readers.isInFlight(offset)
                                 || !readers.waitingFor(offset, record).isEmpty())) {
@@ -103,7 +100,7 @@ final class OverdueRecords {
         Deque<OffsetRange> removed = new ArrayDeque<>();
         long at = firstAwaited;
         while (at < untilOffset) {
-            at = read(at, untilOffset, (offset, record) -> {
+            at = read(at, untilOffset, (record, offset) -> {
                 Set<SubjectFilter> filters = readers.waitingFor(offset, record);
                 if (!filters.isEmpty() || readers.isInFlight(offset)) {
                     kept.add(offset, record.sizeInBytes(), filters);
@@ -122,21 +119,12 @@ final class OverdueRecords {
     }
 
     /** Visits the next records. Returns where to continue. */
-    private long read(long from, long untilOffset, Visitor visitor) throws IOException {
+    private long read(long from, long untilOffset, ObjLongConsumer<LogRecord> visitor) throws IOException {
         LogSlice slice = replica.log().look(from, untilOffset, READ_BYTES);
         if (slice.nextOffset() <= from) {
             throw new IOException("the log no longer continues at offset " + from);
         }
-        for (LogSlice.Part part : slice.parts()) {
-            RecordBatch batch = new RecordBatch(part.bytes());
-            batch.forEachStored(0, (delta, record) -> {
-                long offset = batch.baseOffset() + delta;
-                if (offset >= from && offset < untilOffset) {
-                    visitor.visit(offset, record);
-                }
-            });
-        }
-        return slice.nextOffset();
+        return ReplicaRecords.read(slice, from, untilOffset, visitor);
     }
 
     private void limit(PartitionReaders readers) {
