@@ -106,6 +106,7 @@ class DurableDestinationsIT {
         confirm(SUBJECTS, "narrow.a", null, "first");
 
         try (Device device = device("narrow")) {
+            device.publish(0, "narrow/a=as without confirms, the connection stays");
             assertThat(device.tryToPublish("narrow/a=MQTT", false, MqttProperties.NO_PROPERTIES))
                     .isEqualTo(0x97);
         }
@@ -125,6 +126,18 @@ class DurableDestinationsIT {
         }
         bind("witness", "valve.#", Map.of());
 
+        channel.queueDeclare(
+                "valve-later",
+                true,
+                false,
+                false,
+                Map.of(
+                        "x-message-ttl",
+                        1,
+                        "x-dead-letter-exchange",
+                        SUBJECTS,
+                        "x-dead-letter-routing-key",
+                        "valve.letter"));
         channel.exchangeDeclare("later", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
         channel.exchangeBind(SUBJECTS, "later", "");
         Channel transacted = channel.getConnection().createChannel();
@@ -134,6 +147,7 @@ class DurableDestinationsIT {
         transacted.basicPublish(SUBJECTS, "valve.tx", null, "1".getBytes(UTF_8));
         transacted.txCommit();
         client.subjects().publish(Message.of("valve.native", "1")).join();
+        confirm("", "valve-later", null, "1");
 
         confirm(
                 "later",
@@ -142,11 +156,12 @@ class DurableDestinationsIT {
                 "1");
 
         List<String> queued = new ArrayList<>();
-        while (queued.size() < 4) {
+        while (queued.size() < 5) {
             queued.add(next("witness").replace('.', '/'));
         }
         assertThat(queued)
-                .containsExactlyInAnyOrder("valve/confirm=1", "valve/tx=1", "valve/native=1", "valve/delayed=1");
+                .containsExactlyInAnyOrder(
+                        "valve/confirm=1", "valve/tx=1", "valve/native=1", "valve/letter=1", "valve/delayed=1");
         try (Device device = device("valve")) {
             while (!queued.isEmpty()) {
                 assertThat(queued.remove(device.next().text())).isTrue();
@@ -168,6 +183,15 @@ class DurableDestinationsIT {
         channel.waitForConfirmsOrDie(PATIENCE.toMillis());
 
         assertThat(returned).containsExactly("nobody.confirm");
+
+        Channel transacted = channel.getConnection().createChannel();
+        transacted.addReturnListener(message -> returned.add(message.getRoutingKey()));
+        transacted.txSelect();
+        transacted.basicPublish(SUBJECTS, "nobody.first", true, null, new byte[1]);
+        transacted.basicPublish(SUBJECTS, "nobody.second", true, null, new byte[1]);
+        transacted.txCommit();
+
+        assertThat(returned).containsExactly("nobody.confirm", "nobody.first", "nobody.second");
     }
 
     @Test

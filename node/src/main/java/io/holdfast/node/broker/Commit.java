@@ -88,7 +88,7 @@ final class Commit {
             for (Copy copy : messages.get(i)) {
                 if (copy instanceof Copy.Logged logged && which.test(copy)) {
                     writes.add(sender.store(logged.topic(), logged.subject(), logged.record(), logged.scheduled())
-                            .thenAccept(result -> written(message, result)));
+                            .thenAccept(result -> written(message, logged, result)));
                 }
             }
         }
@@ -99,8 +99,8 @@ final class Commit {
         return copy instanceof Copy.Logged logged && logged.scheduled() != null;
     }
 
-    private void written(int message, PublishResult result) {
-        Fate fate = Fate.of(result);
+    private void written(int message, Copy.Logged copy, PublishResult result) {
+        Fate fate = copy.fate(result);
         if (fate != Fate.STORED && fate != Fate.GONE) {
             throw Errors.refusal(result.getError());
         }

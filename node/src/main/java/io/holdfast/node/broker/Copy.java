@@ -19,6 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A routed message, in the form that one of its destinations takes. */
 sealed interface Copy {
+    /** Whether it goes to whoever has subscribed to its subject, so that nobody may ever take it. */
+    default boolean isForUnknownReaders() {
+        return this instanceof Live
+                || (this instanceof Logged logged
+                        && logged.subject != null
+                        && logged.topic.getName().equals(FallbackTopic.NAME));
+    }
+
     /**
      * For a logged queue, or for the home of a subject.
      *
@@ -35,9 +43,7 @@ sealed interface Copy {
             implements Copy {
         /** The fallback topic takes a message whether or not a session waits for it. So that copy does not make the message routed. */
         Fate fate(PublishResult result) {
-            return !result.hasError() && subject != null && topic.getName().equals(FallbackTopic.NAME)
-                    ? Fate.GONE
-                    : Fate.of(result);
+            return !result.hasError() && isForUnknownReaders() ? Fate.GONE : Fate.of(result);
         }
 
         /** The limit for a client's message. The leader allows a node more. */

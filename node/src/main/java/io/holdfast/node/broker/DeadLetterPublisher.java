@@ -1,6 +1,7 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the dead letters of all queues of this node. Each queue has a line of its own and at most half of the memory, so that its letters
- * hold up no others. It never works on the caller's thread, which may hold the lock of a queue. Dead letters go only to queues: no user is
- * there whose permission for a subject could be checked.
+ * hold up no others. It never works on the caller's thread, which may hold the lock of a queue. On a secured cluster, letters go only to
+ * queues: no user is there whose permission for a subject could be checked.
  */
 public final class DeadLetterPublisher implements DeadLetterRoute {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -124,12 +125,24 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         Set<String> cycle = Deaths.cycle(letter);
         Route all = parts().copies().route(namespace, letter.exchange(), Deaths.keys(letter), letter.headers());
         Route route = all.only(queue -> !cycle.contains(queue.getDeclaration().getName()));
-        List<Copy> copies = parts().copies().make(letter, route).copies();
+        Copies.Made made = parts().copies().make(letter, route);
+        List<Copy> copies = made.copies();
         if (copies.isEmpty()
                 && all.queues().size() + all.delayed().size()
                         > route.queues().size() + route.delayed().size()) {
             throw Refusal.invalid("change the dead-letter exchange: the letter would circle without end");
         }
+        MetadataImage image = parts().node().state().image();
+        // A home with a dead-letter exchange of its own could send the letter round again.
+        SubjectCopies.add(
+                image,
+                letter,
+                all,
+                made,
+                (subject, home) -> !parts().node().access().isEnforced()
+                        && (home == null
+                                || image.groups().of(home.topic().getName()).stream()
+                                        .noneMatch(group -> group.getConfig().hasDeadLetterExchange())));
         return copies;
     }
 
@@ -148,8 +161,9 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                         ok -> started.join().courier.send(() -> CompletableFuture.completedFuture(due), one));
             }
             all = all.thenCombine(one.exceptionally(unknown -> Fate.FAILED), (soFar, ofCopy) -> {
-                attempts.note(destination, ofCopy == Fate.STORED);
-                return soFar.and(ofCopy);
+                boolean isSent = ofCopy == Fate.STORED || (ofCopy == Fate.GONE && copy.isForUnknownReaders());
+                attempts.note(destination, isSent);
+                return isSent && copy.isForUnknownReaders() ? soFar : soFar.and(ofCopy);
             });
         }
         all.thenAccept(fate::complete);

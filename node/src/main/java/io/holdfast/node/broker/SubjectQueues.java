@@ -10,6 +10,7 @@ import io.holdfast.node.router.BoundQueues;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,8 @@ final class SubjectQueues implements BoundQueues {
             if (fate == Fate.REFUSED || fate == Fate.NO_ROOM) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_TOPIC_FULL,
-                        "try again later: a queue that is bound to amq.topic is full");
+                        "try again later: a queue that is bound to amq.topic is full",
+                        fate == Fate.REFUSED ? Map.of(OVERFLOW, "true") : Map.of());
             }
             if (fate == Fate.UNFIT) {
                 throw Refusal.of(

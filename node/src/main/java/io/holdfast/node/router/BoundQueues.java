@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The queues that are bound to subjects, through the exchange {@code amq.topic}. The broker has them. Any thread; no method blocks. */
 public interface BoundQueues {
+    /** In the metadata of a refusal that only the {@code x-overflow} of a queue has caused, as its user has asked. */
+    String OVERFLOW = "overflow";
+
     /** Whether a queue is bound for the message, by this node's metadata. */
     boolean want(LiveMessage message);
 

@@ -2,6 +2,7 @@ package io.holdfast.node.session;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.router.BoundQueues;
 import io.holdfast.node.router.Router;
 import io.holdfast.node.router.RouterSession;
 import io.holdfast.node.session.client.SessionListener;
@@ -53,7 +54,11 @@ public final class Sessions {
 
     private CompletableFuture<ClientSession> join(
             Supplier<RequestContext> contexts, OwnedSession owned, SessionRequest request, SessionListener listener) {
-        RouterSession routed = router.open(contexts, (subject, why) -> listener.notStored(why));
+        RouterSession routed = router.open(contexts, (subject, why) -> {
+            if (!why.facts().containsKey(BoundQueues.OVERFLOW)) {
+                listener.notStored(why);
+            }
+        });
         Publisher publisher = publishing.open(routed, listener, owned, request);
         return CompletableFuture.completedFuture(owned)
                 .thenCompose(row -> deliveries.open(contexts, routed, stored(row), request, listener))
