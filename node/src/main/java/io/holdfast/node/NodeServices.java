@@ -122,7 +122,7 @@ final class NodeServices {
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
-        RetainedMessages retained = new RetainedMessages(node, log, router);
+        RetainedMessages retained = new RetainedMessages(node, log, router, bus);
         Topology topology = steps.started("topology", new Topology(node));
         LoggedQueues logged =
                 steps.started("logged queues", new LoggedQueues(node, queueGroups.local(), topology::deleteQueueOf));

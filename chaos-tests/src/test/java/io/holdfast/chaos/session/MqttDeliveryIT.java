@@ -166,6 +166,28 @@ class MqttDeliveryIT {
     }
 
     @Test
+    void shouldSendNoRetainedValueAheadOfTheOlderOnesOfItsPublisher() throws IOException {
+        try (Device publisher = connect(1, "ahead-publisher", KEPT, 10);
+                Device subscriber = connect(2, "ahead", 0, 10)) {
+            // Each change of the QoS waits for a flush, so the last value is retained long before it is delivered.
+            for (int i = 1; i <= 2; i++) {
+                publisher.offer(i, "ahead/a=" + i + "0");
+                publisher.publish(0, true, List.of("ahead/a=" + i + "1"));
+            }
+            subscriber.subscribe("ahead/#", 0);
+            publisher.received();
+            publisher.received();
+            publisher.publish(0, "ahead/a=last");
+
+            List<String> got = new ArrayList<>();
+            while (!got.contains("ahead/a=last")) {
+                got.addAll(subscriber.take(1));
+            }
+            assertThat(got).isSorted();
+        }
+    }
+
+    @Test
     void shouldLeaveOutItsOwnMessagesIfAsked() throws IOException {
         try (Device own = connect(1, "local", 0, 10);
                 Device other = connect(2, "local-other", 0, 10)) {

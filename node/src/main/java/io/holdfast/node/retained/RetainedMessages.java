@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.RetainResult;
 import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.internal.v1.RetainedRow;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.metadata.SystemTopics;
@@ -33,6 +34,7 @@ public final class RetainedMessages {
     private final Limits limits;
     private final RetainedShard shard;
     private final ChangeSender sender;
+    private final UndeliveredMessages undelivered;
 
     /**
      * @param record with the headers of its subjects
@@ -51,7 +53,8 @@ public final class RetainedMessages {
     public record Turn(String clientId, long epoch, long sequence, long dueMs) {}
 
     /** Adds the services of retained messages to the node. */
-    public RetainedMessages(NodeContext node, LogServices log, Router router) {
+    public RetainedMessages(NodeContext node, LogServices log, Router router, LiveBus bus) {
+        undelivered = new UndeliveredMessages(node, bus);
         this.node = node;
         limits = node.config().limits();
         shard = new RetainedShard(node, log.appends(), router.recentMetadata());
@@ -61,12 +64,13 @@ public final class RetainedMessages {
                 Timer.of(node.timer(), node.executor()),
                 Math.min(BATCH_BYTES_MAX, limits.batchBytesMax()),
                 limits.nodeBytesInFlightMax() / 2);
-        node.api().addInternal(shard.service());
+        node.api().addInternal(shard.service(undelivered));
         node.api().add(new RetainedOperations(node, shard, this).service());
     }
 
     /**
      * Reads the messages that match, in the order of their subjects. It sees each message that was acknowledged before the call.
+     * It completes after the live copies of its messages have arrived.
      *
      * @param after {@link Page#next} of the page before; null for the first page
      * @param messagesMax the page has fewer if they are large
@@ -84,7 +88,8 @@ public final class RetainedMessages {
                                         RecordConversion.ofStored(found.getRecord()),
                                         found.getRetainMs()))
                                 .toList(),
-                        page.getNext().isEmpty() ? null : Subject.parse(page.getNext())));
+                        page.getNext().isEmpty() ? null : Subject.parse(page.getNext())))
+                .thenCompose(page -> undelivered.await(page.messages()).thenApply(ok -> page));
     }
 
     /**
@@ -102,6 +107,11 @@ public final class RetainedMessages {
                         .setRow(row)
                         .build())
                 .thenAccept(hasChanged -> {});
+    }
+
+    /** Reads of the subject wait until a message that is retained is also delivered, or refused. */
+    public void delivering(Subject subject, CompletableFuture<Void> delivered) {
+        undelivered.add(subject, delivered);
     }
 
     /** Undoes a recent {@link #retain}, unless the subject has a later message. Does nothing below feature level 3. */

@@ -52,11 +52,14 @@ final class RetainedShard {
         topic = new OnDemandTopic(node, SystemTopics.RETAINED, TopicConfig.getDefaultInstance());
     }
 
-    /** What other nodes ask the leader. */
-    ApiService service() {
+    /** What other nodes ask this one. */
+    ApiService service(UndeliveredMessages undelivered) {
         return ApiService.of(RetainedNodeServiceGrpc.getServiceDescriptor())
                 .unary(RetainedNodeServiceGrpc.getWriteRetainedMethod(), (context, request) -> writeHere(request))
                 .unary(RetainedNodeServiceGrpc.getReadRetainedMethod(), (context, request) -> readHere(request))
+                .unary(
+                        RetainedNodeServiceGrpc.getAwaitDeliveryMethod(),
+                        (context, request) -> undelivered.awaitHere(request))
                 .build();
     }
 

@@ -62,14 +62,18 @@ public final class Publisher {
         LogRecord stored = PublishMarks.toStored(publication, clientId);
         int bytes = kept.check(subject, stored);
         CompletableFuture<Void> retained = publication.retain() ? publishing.retain(subject, stored, nextTurn()) : DONE;
-        line.add(subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), () -> {
-                    publishNow(publication);
-                    return retained;
-                })
+        CompletableFuture<Void> delivered = line.add(
+                        subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), () -> {
+                            publishNow(publication);
+                            return retained;
+                        })
                 .exceptionally(failure -> {
                     listener.notStored(Errors.refusal(failure));
                     return publishing.lost(failure);
                 });
+        if (publication.retain()) {
+            publishing.delivering(subject, delivered);
+        }
     }
 
     private void publishNow(Publication publication) {
@@ -126,16 +130,18 @@ public final class Publisher {
         }
         Turn turn = nextTurn();
         CompletableFuture<Void> retained = publishing.retain(subject, stored, turn);
-        return line.add(subject, publication.qos(), bytes, CompletableFuture.allOf(ready, retained), step)
-                .exceptionallyCompose(failure -> {
-                    Refusal refusal = Errors.refusal(failure);
-                    CompletableFuture<Void> withdrawn = FinalRefusals.isFinal(refusal)
-                            ? retained.thenCompose(ok -> publishing.withdraw(subject, turn))
-                            : DONE;
-                    return withdrawn.handle((ok, ignored) -> {
-                        throw refusal;
-                    });
-                });
+        CompletableFuture<Void> delivered =
+                line.add(subject, publication.qos(), bytes, CompletableFuture.allOf(ready, retained), step);
+        publishing.delivering(subject, delivered);
+        return delivered.exceptionallyCompose(failure -> {
+            Refusal refusal = Errors.refusal(failure);
+            CompletableFuture<Void> withdrawn = FinalRefusals.isFinal(refusal)
+                    ? retained.thenCompose(ok -> publishing.withdraw(subject, turn))
+                    : DONE;
+            return withdrawn.handle((ok, ignored) -> {
+                throw refusal;
+            });
+        });
     }
 
     private Turn nextTurn() {

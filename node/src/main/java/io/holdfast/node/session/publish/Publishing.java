@@ -63,6 +63,10 @@ public final class Publishing {
         return retained.retain(subject, stored, expiresMs == PublishMarks.NEVER ? 0 : expiresMs, turn);
     }
 
+    void delivering(Subject subject, CompletableFuture<Void> delivered) {
+        retained.delivering(subject, delivered);
+    }
+
     CompletableFuture<Void> withdraw(Subject subject, Turn turn) {
         return retained.withdraw(subject, turn);
     }
