@@ -1,6 +1,7 @@
 package io.holdfast.node.session.delivery;
 
 import io.holdfast.node.live.LogPlace;
+import io.holdfast.subject.Subject;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,12 @@ final class LiveReleases {
                 .thenAccept(ends -> order.expectAny(IntStream.range(0, ends.size())
                         .mapToObj(partition -> new LogPlace(topicId, partition, ends.get(partition) - 1))
                         .toList()));
+    }
+
+    /** The client gets a record of the log next. The retained messages of the same batch have come before it. */
+    void releaseBefore(Subject subject, LogPlace next) {
+        order.scannedUntil(supplies.retained.firstUnfinished());
+        order.releaseBefore(subject, next);
     }
 
     void release() {

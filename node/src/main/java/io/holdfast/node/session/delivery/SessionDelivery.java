@@ -487,7 +487,7 @@ public final class SessionDelivery {
         public void sending(LiveMessage message) {
             LogPlace place = message.place();
             if (place != null) {
-                releases.order.releaseBefore(message.subject(), place);
+                releases.releaseBefore(message.subject(), place);
             }
         }
 
