@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The consuming half of a {@link BrokerChannel}, for queues of both kinds. It applies the limits of the user, and knows what the
@@ -34,9 +33,6 @@ final class ChannelConsumers {
     private final Function<String, CompletableFuture<DeclaredQueue>> queues;
     private final HeldMessages held = new HeldMessages(System::nanoTime);
     private final Set<ChannelConsumer> consumers = ConcurrentHashMap.newKeySet();
-
-    /** The gateway has finished with it when it asks for the next one. */
-    private volatile @Nullable LeasedMessage lastGot;
 
     private volatile boolean usesTemporary;
     private boolean isClosed;
@@ -98,14 +94,7 @@ final class ChannelConsumers {
     private CompletableFuture<Optional<Got>> getLogged(DeclaredQueue queue) {
         return all.logged
                 .getAndCount(queue)
-                .thenApply(found -> found.map(got -> {
-                    LeasedMessage before = lastGot;
-                    lastGot = got.message();
-                    if (before != null) {
-                        before.passedOn();
-                    }
-                    return new Got(got.message(), got.remaining());
-                }));
+                .thenApply(found -> found.map(got -> new Got(got.message(), got.remaining())));
     }
 
     private CompletableFuture<Optional<Got>> getTemporary(RequestContext context, DeclaredQueue queue) {

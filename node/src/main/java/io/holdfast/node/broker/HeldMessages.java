@@ -58,6 +58,11 @@ final class HeldMessages {
         }
 
         @Override
+        public void passedOn() {
+            inQueue.passedOn();
+        }
+
+        @Override
         public int deliveryCount() {
             return inQueue.deliveryCount();
         }

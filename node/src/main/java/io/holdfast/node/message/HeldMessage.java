@@ -7,6 +7,9 @@ package io.holdfast.node.message;
 public interface HeldMessage {
     Message message();
 
+    /** The gateway has encoded the message, and does not call {@link #message} again. A slow client then keeps no second copy on the heap. */
+    default void passedOn() {}
+
     /** How often the queue has given it out, this time included. */
     int deliveryCount();
 

@@ -177,6 +177,9 @@ final class AmqpParser {
         try {
             memory.take(bytes);
         } catch (Refusal e) {
+            // The connection takes seconds to close. Others need this memory to complete their messages.
+            arriving.values().forEach(partial -> memory.release(partial.takenBytes));
+            arriving.clear();
             throw AmqpErrors.of(e, AmqpMethod.BASIC_PUBLISH);
         }
         message.takenBytes += bytes;

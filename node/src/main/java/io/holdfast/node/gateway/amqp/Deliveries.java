@@ -62,6 +62,7 @@ final class Deliveries {
     }
 
     private void keep(HeldMessage held, boolean noAck) {
+        held.passedOn();
         if (noAck) {
             held.settle(HeldMessage.Verdict.ACCEPT);
         } else {

@@ -80,6 +80,7 @@ final class Subscription implements MessageReceiver {
 
     private byte[] frame(HeldMessage held) {
         Message message = held.message();
+        held.passedOn();
         StompVersion version = peer.answers().version();
         boolean needsAck = asked.mode() != AckMode.AUTO;
         String id =

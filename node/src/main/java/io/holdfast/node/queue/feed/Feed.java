@@ -40,7 +40,7 @@ public final class Feed {
     /** A call waits this long for a leader. Settlements are repeated even after that. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static final long BYTES_IN_FLIGHT = 2 << 20;
+    static final long BYTES_IN_FLIGHT = 2 << 20;
     private static final long BYTES_PER_TAKE_MIN = 64 << 10;
 
     /** Accepts wait so long for others, to share a call and an entry. */

@@ -27,6 +27,8 @@ final class FeedConsumer {
     private List<LeasedMessage> outbox = new ArrayList<>();
 
     private boolean isReceiving;
+    /** No message waits behind a large one, because a stalled client would keep it on the heap. */
+    private boolean isReceivingLarge;
 
     /** @param candidate its id is the version of the first attendance that has the consumer */
     FeedConsumer(
@@ -46,7 +48,7 @@ final class FeedConsumer {
     }
 
     boolean hasRoom() {
-        return outbox.isEmpty();
+        return outbox.isEmpty() && !isReceivingLarge;
     }
 
     void add(LeasedMessage message) {
@@ -60,11 +62,13 @@ final class FeedConsumer {
         List<LeasedMessage> batch = outbox;
         outbox = new ArrayList<>();
         isReceiving = true;
+        isReceivingLarge = batch.stream().anyMatch(message -> message.bodyBytes > Feed.BYTES_IN_FLIGHT);
         Serial.caught(() -> receiver.receive(List.copyOf(batch)).thenAccept(room -> {}))
                 .whenComplete((room, failure) -> serial.submit(() -> {
                     batch.forEach(LeasedMessage::passedOn);
                     boolean wasFull = !hasRoom();
                     isReceiving = false;
+                    isReceivingLarge = false;
                     flush();
                     if (wasFull) {
                         hasRoomAgain.run();

@@ -23,6 +23,7 @@ public final class LeasedMessage implements HeldMessage {
     final Line line;
     final long offset;
     final long leaseId;
+    final int bodyBytes;
     final List<Credit> credits;
 
     private final int delivered;
@@ -44,6 +45,7 @@ public final class LeasedMessage implements HeldMessage {
         leaseId = taken.getLeaseId();
         delivered = taken.getDelivered();
         record = taken.getRecord();
+        bodyBytes = record.getValue().size();
     }
 
     /** After {@link #passedOn}, it can be called only if it was not called before, and only once. */
@@ -75,6 +77,7 @@ public final class LeasedMessage implements HeldMessage {
     }
 
     /** Drops the content as soon as it was read, because a consumer can hold very many messages for hours. */
+    @Override
     public synchronized void passedOn() {
         isPassedOn = true;
         message = null;

@@ -28,6 +28,9 @@ import java.util.function.Supplier;
 
 /** The leader of a queue with one partition and one feed. Requests and answers are tasks of {@link Steps}. */
 final class FakeLeader implements Leaders {
+    /** Follows the offset in each value. */
+    ByteString padding = ByteString.EMPTY;
+
     /** By offset: the ids of the live leases. */
     final Map<Long, Long> leased = new HashMap<>();
 
@@ -123,7 +126,9 @@ final class FakeLeader implements Leaders {
                     .setOffset(offset)
                     .setLeaseId(lastLeaseId)
                     .setDelivered(delivered.merge(offset, 1, Integer::sum))
-                    .setRecord(Record.newBuilder().setValue(ByteString.copyFromUtf8(Long.toString(offset)))));
+                    .setRecord(Record.newBuilder()
+                            .setValue(ByteString.copyFromUtf8(Long.toString(offset))
+                                    .concat(padding))));
         }
         return response.setHasMore(response.getRecordsCount() > 0 && !ready.isEmpty())
                 .build();

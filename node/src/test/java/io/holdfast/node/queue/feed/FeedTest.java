@@ -3,6 +3,7 @@ package io.holdfast.node.queue.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
@@ -200,6 +201,21 @@ class FeedTest {
 
         assertThat(cancelled).isCompletedWithValue(Rotation.RECORDS_MAX);
         assertThat(leader.attendance.getConsumers()).isZero();
+    }
+
+    @Test
+    void shouldTakeNothingMoreWhileAConnectionSendsALargeMessage() {
+        TestConsumer stalled = new TestConsumer(feed);
+        stalled.room = new CompletableFuture<>();
+        leader.padding = ByteString.copyFrom(new byte[(int) Feed.BYTES_IN_FLIGHT]);
+        append(leader, 1);
+        append(leader, 1);
+        assertThat(leader.leased).hasSize(1);
+
+        stalled.room.complete(null);
+        steps.runAll();
+
+        assertThat(stalled.held).hasSize(2);
     }
 
     @Test
