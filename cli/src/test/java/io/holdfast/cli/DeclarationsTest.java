@@ -32,7 +32,7 @@ class DeclarationsTest {
              "policies": [{"vhost": "shop", "name": "p", "pattern": "^bill", "definition": {"message-ttl": 3600000}}],
              "exchanges": [{"vhost": "shop", "name": "events", "type": "headers"}],
              "queues": [{"vhost": "shop", "name": "billing"},
-                        {"vhost": "shop", "name": "odd", "arguments": {"x-message-deduplication": true}}],
+                        {"vhost": "shop", "name": "odd", "arguments": {"x-max-age": "7D"}}],
              "bindings": [
               {"vhost": "shop", "source": "events", "destination": "billing", "destination_type": "queue",
                "arguments": {"version": "2", "size": 2}},
