@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 
 /** The leader of a queue with one partition and one feed. Requests and answers are tasks of {@link Steps}. */
 final class FakeLeader implements Leaders {
-    /** Follows the offset in each value. */
-    ByteString padding = ByteString.EMPTY;
+    /** Make the values larger. */
+    int leadingZeros;
 
     /** By offset: the ids of the live leases. */
     final Map<Long, Long> leased = new HashMap<>();
@@ -126,9 +126,8 @@ final class FakeLeader implements Leaders {
                     .setOffset(offset)
                     .setLeaseId(lastLeaseId)
                     .setDelivered(delivered.merge(offset, 1, Integer::sum))
-                    .setRecord(Record.newBuilder()
-                            .setValue(ByteString.copyFromUtf8(Long.toString(offset))
-                                    .concat(padding))));
+                    .setRecord(
+                            Record.newBuilder().setValue(ByteString.copyFromUtf8("0".repeat(leadingZeros) + offset))));
         }
         return response.setHasMore(response.getRecordsCount() > 0 && !ready.isEmpty())
                 .build();

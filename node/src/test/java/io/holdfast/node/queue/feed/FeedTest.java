@@ -3,7 +3,6 @@ package io.holdfast.node.queue.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
@@ -207,7 +206,7 @@ class FeedTest {
     void shouldTakeNothingMoreWhileAConnectionSendsALargeMessage() {
         TestConsumer stalled = new TestConsumer(feed);
         stalled.room = new CompletableFuture<>();
-        leader.padding = ByteString.copyFrom(new byte[(int) Feed.BYTES_IN_FLIGHT]);
+        leader.leadingZeros = (int) Feed.BYTES_IN_FLIGHT;
         append(leader, 1);
         append(leader, 1);
         assertThat(leader.leased).hasSize(1);
