@@ -287,6 +287,27 @@ class DurableDestinationsIT {
         assertThat(arrived).containsExactlyInAnyOrder("tick.a=0", "tick.a=1", "tick.a=2", "tick.a=3");
     }
 
+    @Test
+    void shouldNotRelayASubjectThatAnotherTopicLists() throws Exception {
+        client.topics()
+                .create(
+                        "vault",
+                        TopicConfig.builder().subjects(List.of("pay.>")).build());
+        client.topics()
+                .create(
+                        "pay.out",
+                        TopicConfig.builder().subjects(List.of("petty.>")).build());
+        bind("payments", "pay.#", Map.of());
+        try (Producer producer = client.newProducer()) {
+            producer.send(record("pay.out", "pay.out", 1)).join();
+            producer.send(record("vault", "pay.out", 2)).join();
+        }
+
+        channel.queueUnbind("payments", SUBJECTS, "pay.#");
+
+        assertThat(drain("payments")).containsExactly("pay.out=2");
+    }
+
     private static ProducerRecord record(String topic, String subject, int number) {
         return ProducerRecord.of(topic, null, Integer.toString(number).getBytes(UTF_8))
                 .withSubject(subject);

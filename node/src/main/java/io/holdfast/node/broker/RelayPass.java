@@ -1,6 +1,7 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.TopicRow;
@@ -127,12 +128,23 @@ final class RelayPass {
         }));
     }
 
-    /** A record without a subject has that of its topic's name, but only for a topic that lists it. */
+    /**
+     * Null unless the topic is or was the home of the subject: the permission to write to a topic opens no other subjects. A record without a
+     * subject has its topic's name, but reaches queues only if the topic lists that.
+     */
     private @Nullable Subject subject(TopicRow topic, LogRecord record) {
-        Subject own = RecordSubjects.subject(record.headers());
-        Subject name = own == null ? RecordSubjects.ofTopic(topic.getName()) : null;
-        Home home = name == null ? null : parts.node().state().image().homes().of(name);
-        return home != null && !home.isByName() && home.topic().getTopicId() == topic.getTopicId() ? name : own;
+        Subject subject = RecordSubjects.of(record, topic.getName());
+        if (subject == null || topic.getName().equals(SubjectHomes.FALLBACK)) {
+            return subject;
+        }
+        SubjectHomes homes = parts.node().state().image().homes();
+        Home home = homes.of(subject);
+        boolean isHome = home != null
+                && home.topic().getTopicId() == topic.getTopicId()
+                && (!home.isByName() || RecordSubjects.subject(record.headers()) != null);
+        return isHome || homes.former().of(subject).stream().anyMatch(former -> former.topicId() == topic.getTopicId())
+                ? subject
+                : null;
     }
 
     /** A copy for a logged queue that is full or silent is no dead letter and no loss: a later pass repeats it. */
