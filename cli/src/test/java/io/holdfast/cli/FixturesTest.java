@@ -8,6 +8,7 @@ import io.holdfast.client.Engine;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Message;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueDeclaration;
@@ -23,6 +24,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -317,6 +319,26 @@ class FixturesTest {
             if (level >= 2) {
                 state.transactions().assertNextOneCommits();
             }
+        }
+    }
+
+    @Test
+    void shouldGiveTheSessionsOfLevel2AFallbackTopicAfterAnUpgrade() throws Exception {
+        try (Node node = OneNode.start(unzip(2, "ratis-sessions"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            BooleanSupplier exists = () -> client.backups().topics().stream()
+                    .anyMatch(topic -> topic.name().equals("holdfast-mqtt"));
+            if (exists.getAsBoolean()) {
+                client.topics().delete("holdfast-mqtt");
+            }
+
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
+            while (!exists.getAsBoolean()) {
+                Thread.sleep(20);
+            }
+            client.subjects().publish(Message.of("no.home", "kept")).join();
+
+            assertThat(StoredState.values(client, "holdfast-mqtt")).contains("kept");
         }
     }
 

@@ -49,6 +49,7 @@ import io.holdfast.node.session.Sessions;
 import io.holdfast.node.session.delivery.Deliveries;
 import io.holdfast.node.session.publish.OutboxHomes;
 import io.holdfast.node.session.publish.Publishing;
+import io.holdfast.node.session.retention.FallbackMigration;
 import io.holdfast.node.session.retention.SessionRetention;
 import io.holdfast.node.session.store.SessionStore;
 import io.holdfast.node.temporary.TemporaryQueues;
@@ -144,6 +145,7 @@ final class NodeServices {
         SessionRetention awaited =
                 steps.started("retention for sessions", new SessionRetention(node, store, deliveries));
         steps.started("retention", new Retention(state, consumers, awaited, node.executor(), node.timer()));
+        steps.started("fallback topic", new FallbackMigration(node, store, router.fallback()));
         sessions = new Sessions(router, store, publishing, deliveries);
         GatewayContext gateway =
                 new GatewayContext(node, operations, consumerGroups, router, broker, sessions, log.writer());
