@@ -11,6 +11,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.router.LiveRouter;
 import io.holdfast.node.router.Router;
 import io.holdfast.node.security.AccessGuard;
 import io.holdfast.node.security.AuditLog;
@@ -69,7 +70,7 @@ public final class EmbeddedGateways {
         MetricRegistry registry = new MetricRegistry();
         NodeContext node = new NodeContext(
                 config, state, null, access, null, null, new NodeMetrics(registry), null, Runnable::run, timer);
-        router = new Router(node, new LiveBus(config.live(), registry), guard.rates(), null);
+        router = LiveRouter.of(node, new LiveBus(config.live(), registry), guard.rates());
         return new GatewayContext(node, new GatewayOperations(guard), null, router, null, null, null);
     }
 
