@@ -58,7 +58,7 @@ enum Fate {
         if (this == FAILED) {
             throw Refusal.of(
                             ErrorReason.ERROR_REASON_UNAVAILABLE,
-                            "try again: a queue did not confirm the message in time, and may have it")
+                            "try again: a queue lacks disk space, or did not confirm the message in time and may have it")
                     .withUnknownOutcome();
         }
     }
