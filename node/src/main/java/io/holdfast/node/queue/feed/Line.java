@@ -43,6 +43,9 @@ final class Line {
 
     private volatile long activeId;
 
+    /** Whether a roll call has come since the last attendance was sent. Its answer may have replaced that attendance at the leader. */
+    private volatile boolean hadRollCall;
+
     private long epoch;
     private boolean needsHeld = true;
     private boolean isAttending;
@@ -80,6 +83,7 @@ final class Line {
 
     /** Any thread. */
     RollCallResponse rollCall() {
+        hadRollCall = true;
         Attendance known = recorded;
         return known == null
                 ? RollCallResponse.getDefaultInstance()
@@ -138,6 +142,7 @@ final class Line {
         }
         AttendRequest request = building.build();
         isAttending = true;
+        hadRollCall = false;
         calledNanos = serial.nanoTime();
         // The queue can end with its last consumer, so that consumer's rejections come first.
         CompletableFuture<Void> settled =
@@ -166,7 +171,9 @@ final class Line {
         } else if (request.hasHeld()) {
             needsHeld = false;
         }
-        if (partition == 0) {
+        if (partition == 0 && hadRollCall) {
+            feed.roster.nextVersion(); // attends again: a leader that has missed a consumer could delete its queue
+        } else if (partition == 0) {
             feed.admitted(version);
         }
     }

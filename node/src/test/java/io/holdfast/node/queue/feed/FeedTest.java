@@ -98,6 +98,22 @@ class FeedTest {
     }
 
     @Test
+    void shouldNotAdmitAConsumerThatARollCallHasMissed() {
+        leader.losesAnswer = () -> {
+            leader.attendance = feed.rollCall(0).getAttendance();
+            leader.losesAnswer = () -> false;
+            return false;
+        };
+
+        CompletableFuture<Integer> knownAtAdmission = feed.consume(
+                        QueueName.NONE, new ConsumerTerms("c", false, 0, List.of()), null)
+                .thenApply(consumer -> leader.attendance.getConsumers());
+        steps.runAll();
+
+        assertThat(knownAtAdmission).isCompletedWithValue(1);
+    }
+
+    @Test
     void shouldSendSettlementsTogether() {
         TestConsumer consumer = new TestConsumer(feed);
         append(leader, 500);
