@@ -394,6 +394,7 @@ class KafkaAdminIT extends KafkaCluster {
         assertThat(start(name)).isZero();
         admin.deleteConsumerGroups(List.of(name)).all().get();
         TestCluster.await("the records to be deleted", TestCluster.PATIENCE, () -> start(name) > 0);
+        admin.deleteConsumerGroups(List.of("fast")).all().get();
     }
 
     private static void retainByInterest(String topic) {
