@@ -12,27 +12,27 @@ import org.junit.jupiter.api.Test;
 class MemberStepTest {
     @Test
     void aReplicaMovesInOneStepOfThreeMembers() {
-        assertThat(MemberStep.next(peers(1, 2, 3), peers(1, 2, 4), peer(1))).isEqualTo(peers(1, 2, 4));
+        assertThat(next(peers(1, 2, 3), peers(1, 2, 4), peer(1))).isEqualTo(peers(1, 2, 4));
     }
 
     @Test
     void aSingleMemberIsJoinedBeforeItGoes() {
-        List<Peer> both = MemberStep.next(peers(1), peers(2), peer(1));
+        List<Peer> both = next(peers(1), peers(2), peer(1));
         assertThat(both).isEqualTo(peers(1, 2));
-        assertThat(MemberStep.next(both, peers(2), peer(1)))
+        assertThat(next(both, peers(2), peer(1)))
                 .as("the leader hands over first")
                 .isEqualTo(both);
-        assertThat(MemberStep.next(both, peers(2), peer(2))).isEqualTo(peers(2));
+        assertThat(next(both, peers(2), peer(2))).isEqualTo(peers(2));
     }
 
     @Test
     void aNewIncarnationTakesThePlaceOfTheOldOne() {
         Peer reborn = new Peer(3, "later", "h3:1");
         List<Peer> desired = List.of(peer(4), peer(1), reborn);
-        assertThat(MemberStep.next(peers(1, 2, 3), desired, peer(1)))
+        assertThat(next(peers(1, 2, 3), desired, peer(1)))
                 .as("node 4 is added before another member is removed")
                 .containsExactly(peer(1), peer(3), peer(4));
-        assertThat(MemberStep.next(List.of(peer(1), peer(3), peer(4)), desired, peer(1)))
+        assertThat(next(List.of(peer(1), peer(3), peer(4)), desired, peer(1)))
                 .containsExactly(peer(1), peer(4), reborn);
     }
 
@@ -49,7 +49,7 @@ class MemberStepTest {
                 assertThat(steps++)
                         .as("seed %d: steps from %s to %s", seed, now, desired)
                         .isLessThan(20);
-                List<Peer> next = MemberStep.next(now, desired, leader);
+                List<Peer> next = next(now, desired, leader);
                 if (next.equals(now)) {
                     leader = heir(now, desired);
                     continue;
@@ -66,6 +66,23 @@ class MemberStepTest {
                 now = next;
             }
         }
+    }
+
+    @Test
+    void noStepLeavesTheGroupWithoutAWorkingMajority() {
+        assertThat(next(peers(1, 2, 3), peers(1, 3), peer(1), 3)).isEqualTo(peers(1, 2, 3));
+        assertThat(next(peers(1, 2, 3), peers(3), peer(1), 3)).isEqualTo(peers(1, 2, 3));
+        assertThat(next(peers(1), peers(1, 3), peer(1), 3)).isEqualTo(peers(1));
+    }
+
+    @Test
+    void aNodeThatIsDownLeavesFirstAndComesLast() {
+        assertThat(next(peers(1, 2, 3), peers(1, 4, 5), peer(1), 3)).isEqualTo(peers(1, 2, 4));
+        assertThat(next(peers(1), peers(1, 2, 3), peer(1), 2)).isEqualTo(peers(1, 3));
+    }
+
+    private static List<Peer> next(List<Peer> now, List<Peer> desired, Peer leader, int... down) {
+        return MemberStep.next(now, desired, leader, peer -> !peers(down).contains(peer));
     }
 
     private static Peer heir(List<Peer> now, List<Peer> desired) {

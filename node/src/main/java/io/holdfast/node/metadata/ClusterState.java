@@ -10,6 +10,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.ErrorReason;
@@ -278,7 +279,10 @@ public final class ClusterState {
                 return node;
             }
         }
-        return order.isEmpty() ? 0 : order.get(0);
+        // If the assigned nodes fail during a move, the group goes on with those that should leave.
+        PartitionAssignment partition = image.partition(group);
+        List<Integer> leaving = partition == null ? List.of() : partition.getLeavingNodesList();
+        return leaving.stream().filter(node -> !isDown(node)).findFirst().orElse(order.isEmpty() ? 0 : order.get(0));
     }
 
     /** The nodes of a partition's replicas, with the preferred leader first. */

@@ -32,13 +32,14 @@ public final class MetadataVoters {
     public static List<Peer> desired(List<Peer> now, MetadataImage image, IntPredicate isDown, IntPredicate isGivenUp) {
         Set<Integer> voters = new TreeSet<>();
         now.forEach(peer -> voters.add(peer.nodeId()));
-        voters.removeIf(id -> state(image, id) == NodeState.NODE_STATE_REMOVING);
+        // A removal can wait for a new node for a long time, and fewer voters would tolerate fewer failures meanwhile.
+        voters.removeIf(id -> state(image, id) == NodeState.NODE_STATE_REMOVING && !image.isUsed(id));
         long able = image.nodes().keySet().stream()
                 .filter(id -> isAble(image, id) && !isGivenUp.test(id))
                 .count();
         int target = (int) Math.min(VOTERS_MAX, able % 2 == 0 ? able - 1 : able);
         for (int id : List.copyOf(voters)) {
-            boolean replace = isGivenUp.test(id) || state(image, id) == NodeState.NODE_STATE_DRAINING;
+            boolean replace = isGivenUp.test(id) || !isAble(image, id);
             Integer next = replace ? candidate(image, voters, isDown) : null;
             if (next != null) {
                 voters.remove(id);

@@ -9,6 +9,7 @@ import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.ConfirmReplicasCommand;
 import io.holdfast.internal.v1.ConfirmedReplicas;
 import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.DamagedReplicas;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.replica.WantedGroup;
@@ -50,6 +51,7 @@ final class MemberChanges {
 
     private final Peer self;
     private final MetadataClient metadata;
+    private final ClusterState state;
     private final DamagedReplicas damaged;
     private final Executor verifiers;
     private final Set<GroupId> resigning = ConcurrentHashMap.newKeySet();
@@ -70,8 +72,9 @@ final class MemberChanges {
     private record Fresh(long term, long version) {}
 
     /** @param verifiers threads that may be busy for long, because they read whole replicas */
-    MemberChanges(Peer self, MetadataClient metadata, DamagedReplicas damaged, Executor verifiers) {
-        this.damaged = damaged;
+    MemberChanges(Peer self, MetadataClient metadata, ClusterState state, Executor verifiers) {
+        this.state = state;
+        this.damaged = state.damaged();
         this.verifiers = verifiers;
         this.self = self;
         this.metadata = metadata;
@@ -107,8 +110,10 @@ final class MemberChanges {
     void keepMetadata(ReplicatedGroup group, List<Peer> voters, Runnable nudge) {
         if (isToBeKept(group, voters, nudge) && !Peer.names(group.members()).equals(Peer.names(voters))) {
             if (!leaves(group, voters) && changing.size() < CHANGING_MAX) {
-                List<Peer> next = MemberStep.next(group.members(), voters, self);
-                carryOut(group, changeTo(group, next), () -> group.setMembers(next));
+                List<Peer> next = next(group, group.members(), voters);
+                if (!Peer.names(next).equals(Peer.names(group.members()))) {
+                    carryOut(group, changeTo(group, next), () -> group.setMembers(next));
+                }
             }
         }
     }
@@ -145,14 +150,14 @@ final class MemberChanges {
             return;
         }
         List<Peer> now = group.members();
-        List<Peer> next = MemberStep.next(now, desired, self);
+        List<Peer> next = next(group, now, desired);
         if (!Peer.names(now).containsAll(Peer.names(next))) {
             carryOut(
                     group,
                     changeTo(group, next),
                     () -> group.setMembers(next).thenRun(() -> verified.add(group.group())));
         } else if (next.size() == now.size() || damaged.here().containsKey(group.group())) {
-            LOG.debug("{} waits for an intact member that can lead", group.group());
+            LOG.debug("{} waits for a node, or for an intact member that can lead", group.group());
         } else if (verified.contains(group.group())) {
             carryOut(group, changeTo(group, next), () -> group.setMembers(next));
         } else {
@@ -161,6 +166,17 @@ final class MemberChanges {
                     "verifying this replica before others are deleted",
                     () -> CompletableFuture.runAsync(() -> verify(replica), verifiers));
         }
+    }
+
+    /** A node can fail after the plan was made, so the leader checks the members again before each step. */
+    private List<Peer> next(ReplicatedGroup group, List<Peer> now, List<Peer> desired) {
+        Set<String> members = Peer.names(now);
+        return MemberStep.next(
+                now,
+                desired,
+                self,
+                peer -> !state.isDown(peer.nodeId())
+                        && (!members.contains(peer.name()) || group.isCaughtUp(peer.nodeId())));
     }
 
     private void verify(PartitionReplica replica) {

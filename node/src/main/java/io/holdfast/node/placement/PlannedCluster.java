@@ -91,6 +91,25 @@ final class PlannedCluster {
         return !partitions.get(p).moving() && !changes.containsKey(p);
     }
 
+    /** Whether a partition may make a move that is not necessary. */
+    boolean mayImprove(int p) {
+        PlannedPartition partition = partitions.get(p);
+        return isUntouched(p) && partition.nodes().stream().allMatch(node -> works(partition, node));
+    }
+
+    boolean hasMajority(PlannedPartition partition) {
+        return 2
+                        * partition.nodes().stream()
+                                .filter(node -> works(partition, node))
+                                .count()
+                > partition.nodes().size();
+    }
+
+    /** Whether the replica on this node counts towards a majority. */
+    boolean works(PlannedPartition partition, int node) {
+        return leads(node) && !partition.stopped().contains(node);
+    }
+
     /** The partitions that had a replica on this node before the plan. */
     List<Integer> partitionsOf(int node) {
         return partitionsOf.getOrDefault(node, List.of());

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
  * nothing if no change is needed.
  *
  * <p>It applies these rules in order. Replicas on leaving nodes move to other nodes. Damaged replicas are deleted and created again, one by one.
- * Partitions with too few replicas get more, and those with too many lose one. Replicas that share a rack are distributed over racks. Nodes
+ * Partitions with too few replicas get more, and those with too many lose some. Replicas that share a rack are distributed over racks. Nodes
  * with many replicas pass some to nodes with few, until the numbers differ by at most one. When nothing moves any more, leaders are
  * balanced. No step moves more than necessary. Nodes that accept no replicas or do not answer stay unchanged.
+ *
+ * <p>A partition loses the replicas that do not work first. It moves for racks or for balance only while all its replicas work.
  */
 public final class Planner {
     private final PlannedCluster cluster;
@@ -87,6 +89,7 @@ public final class Planner {
             PlannedPartition partition = cluster.partition(p);
             List<Integer> leaving = partition.nodes().stream()
                     .filter(node -> !cluster.stays(node))
+                    .sorted(Comparator.comparing(node -> cluster.works(partition, node)))
                     .toList();
             if (leaving.isEmpty()) {
                 continue;
@@ -170,14 +173,24 @@ public final class Planner {
         }
     }
 
+    /** Removes all surplus replicas at once, because a group of two on the way would stop with either node. */
     private void shrink() {
         for (int p = 0; p < cluster.partitions() && cluster.mayMoveMore(); p++) {
             PlannedPartition partition = cluster.partition(p);
             List<Integer> now = partition.nodes();
-            if (now.size() > partition.replicas() && partition.replicas() > 0 && cluster.isUntouched(p)) {
-                List<Integer> after = new ArrayList<>(now);
-                // Keeps the first node, which leads. Of the others, removes the one with the most replicas.
-                now.stream().skip(1).max(Comparator.comparing(cluster::load)).ifPresent(after::remove);
+            if (now.size() > partition.replicas()
+                    && partition.replicas() > 0
+                    && cluster.isUntouched(p)
+                    && cluster.hasMajority(partition)) {
+                // Among equals, keeps the first node, which leads, and then those with the fewest replicas.
+                List<Integer> after = now.stream()
+                        .sorted(Comparator.comparing((Integer node) -> !cluster.works(partition, node))
+                                .thenComparing(partition.damaged()::contains)
+                                .thenComparing(node -> !cluster.stays(node))
+                                .thenComparing(node -> !node.equals(now.get(0)))
+                                .thenComparing(cluster::load))
+                        .limit(partition.replicas())
+                        .toList();
                 cluster.change(p, after, "it has " + now.size() + " replicas instead of " + partition.replicas());
             }
         }
@@ -204,7 +217,7 @@ public final class Planner {
     private void spreadOverRacks() {
         for (int p = 0; p < cluster.partitions() && cluster.mayMoveMore(); p++) {
             List<Integer> now = cluster.partition(p).nodes();
-            if (!cluster.isUntouched(p)
+            if (!cluster.mayImprove(p)
                     || cluster.racks(now).size() == now.size()
                     || cluster.racks(now).isEmpty()) {
                 continue;
@@ -265,7 +278,7 @@ public final class Planner {
             List<Integer> now = cluster.partition(p).nodes();
             boolean cannot =
                     now.contains(taker) || cluster.partition(p).damaged().contains(taker);
-            if (!cluster.isUntouched(p) || cannot || !keepsRacks(now, giver, taker)) {
+            if (!cluster.mayImprove(p) || cannot || !keepsRacks(now, giver, taker)) {
                 continue;
             }
             best = best == null ? p : best;

@@ -83,7 +83,7 @@ public final class ReplicaReconciler implements Closeable {
         this.replicas = hibernation.replicas();
         this.hibernation = hibernation;
         this.metadata = metadata;
-        this.members = new MemberChanges(MetadataImage.peer(self), metadata, state.damaged(), deleters);
+        this.members = new MemberChanges(MetadataImage.peer(self), metadata, state, deleters);
         this.controller =
                 new Controller(replica, metadata, members, state, self, config.nodeDeadAfter(), System::nanoTime);
         this.state = state;

@@ -3,10 +3,16 @@ package io.holdfast.node.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.metadata.ClusterNodes;
+import io.holdfast.consensus.metadata.MetadataCommands;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.Peer;
+import io.holdfast.internal.v1.CreateTopicCommand;
+import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.v1.NodeState;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -49,6 +55,21 @@ class MetadataVotersTest {
         assertThat(MetadataVoters.desired(peers(1, 2, 3), four, id -> id == 2 || id == 4, id -> id == 2))
                 .as("not by a node that is down")
                 .isEqualTo(peers(1, 2, 3));
+    }
+
+    @Test
+    void aNodeVotesWhileItsRemovalWaits() throws IOException {
+        MetadataImage unused = image(3).withNodeState(2, NodeState.NODE_STATE_REMOVING);
+        MetadataCommand create = MetadataCommand.newBuilder()
+                .setCreateTopic(CreateTopicCommand.newBuilder()
+                        .setName("t")
+                        .setReplicas(3)
+                        .addAssignments(PartitionAssignment.newBuilder().addAllReplicaNodes(List.of(1, 2, 3))))
+                .build();
+        MetadataImage used = MetadataCommands.apply(unused, 10, 0, create, MetadataReply.newBuilder());
+
+        assertThat(desired(peers(1, 2, 3), used)).isEqualTo(peers(1, 2, 3));
+        assertThat(desired(peers(1, 2, 3), unused)).isEqualTo(peers(1, 3));
     }
 
     private static List<Peer> desired(List<Peer> now, MetadataImage image) {

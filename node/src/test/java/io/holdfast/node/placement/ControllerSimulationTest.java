@@ -20,6 +20,7 @@ import io.holdfast.internal.v1.RemoveNodeCommand;
 import io.holdfast.internal.v1.ReplicaChange;
 import io.holdfast.internal.v1.SetNodeStateCommand;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.node.replica.WantedGroup;
 import io.holdfast.v1.NodeState;
 import java.io.IOException;
@@ -37,7 +38,8 @@ import org.junit.jupiter.api.Test;
  * A cluster of up to hundreds of nodes on a virtual clock: the real metadata commands, the real planner, the real steps
  * of members, and a model of everything else. Nodes stop and come back, learn of the metadata late, controllers and
  * leaders act on what they knew a while ago, commands get lost, come twice and late. After each step: no member of a
- * group has deleted what it had, and whatever a group has acknowledged is with a majority of its members. In the end:
+ * group has deleted what it had, and whatever a group has acknowledged is with a majority of its members. No change of
+ * members needs a member that is down for its majority. In the end:
  * nobody has anything who should not, all are balanced, and those removed are gone.
  */
 class ControllerSimulationTest {
@@ -75,6 +77,7 @@ class ControllerSimulationTest {
         private int controllerKnows;
         private long time;
         private long records;
+        private boolean isSettling;
 
         World(int seed, int nodeCount, int partitions, int nodesMax) throws IOException {
             this.seed = seed;
@@ -138,6 +141,14 @@ class ControllerSimulationTest {
         private void operator() throws IOException {
             if (random.nextInt(4) == 0 && nodes.size() < nodesMax) {
                 addNode(nodes.keySet().stream().max(Integer::compare).orElse(0) + 1);
+                return;
+            }
+            if (random.nextInt(4) == 0 && now().nodes().size() >= 3) {
+                commit(MetadataCommand.newBuilder()
+                        .setUpdateTopic(UpdateTopicCommand.newBuilder()
+                                .setName("t")
+                                .setReplicas(random.nextInt(3) == 0 ? 1 : 3))
+                        .build());
                 return;
             }
             int node = anyNode().id;
@@ -391,6 +402,13 @@ class ControllerSimulationTest {
             }
 
             private void begin(List<Peer> desired) {
+                if (!isSettling
+                        && members.size() > 2
+                        && members.stream().allMatch(this::answers)
+                        && random.nextBoolean()) {
+                    int dying = List.copyOf(members).get(random.nextInt(members.size()));
+                    machine(dying).up = dying == leader; // a follower dies between the plan and the step
+                }
                 if (desired.stream().noneMatch(peer -> peer.nodeId() == leader)) {
                     for (Peer heir : desired) {
                         if (members.contains(heir.nodeId())
@@ -403,7 +421,13 @@ class ControllerSimulationTest {
                 }
                 List<Peer> now = new ArrayList<>();
                 members.forEach(node -> now.add(peer(node)));
-                step = new Step(MemberStep.next(now, desired, peer(leader)));
+                step = new Step(MemberStep.next(now, desired, peer(leader), peer -> answers(peer.nodeId())));
+                long working = step.next.stream()
+                        .filter(node -> !members.contains(node) || answers(node))
+                        .count();
+                assertThat(2 * working)
+                        .as("seed %d: %s keeps a majority from %s to %s", seed, id, members, step.next)
+                        .isGreaterThan(step.next.size());
             }
 
             /**
@@ -491,12 +515,16 @@ class ControllerSimulationTest {
 
         /** Everybody is well and does what is to be done, until nothing is left to do. */
         private void settle() throws IOException {
+            isSettling = true;
             nodes.values().forEach(node -> {
                 node.up = true;
                 node.givenUp = false;
             });
             onTheWay.clear();
             int replicas = now().topics().get("t").getReplicas();
+            while (now().nodes().size() < replicas) {
+                addNode(nodes.size() + 1);
+            }
             // As many nodes stay as are needed.
             for (int node : List.copyOf(now().nodes().keySet())) {
                 long taking = now().nodes().keySet().stream()

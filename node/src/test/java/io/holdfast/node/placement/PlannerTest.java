@@ -169,6 +169,53 @@ class PlannerTest {
                 .containsExactly(List.of(2));
     }
 
+    @Test
+    void fewerReplicasKeepThoseThatAnswerInOneStep() {
+        for (int dead = 1; dead <= 3; dead++) {
+            int gone = dead;
+            assertThat(Planner.next(withDown(3, gone), List.of(partition(List.of(1, 2, 3), 1)), 10))
+                    .singleElement()
+                    .satisfies(change -> assertThat(change.to()).hasSize(1).doesNotContain(gone));
+        }
+        assertThat(Planner.next(withDown(5, 1, 4), List.of(partition(List.of(1, 2, 3, 4, 5), 3)), 10))
+                .extracting(PlannedChange::to)
+                .containsExactly(List.of(2, 3, 5));
+    }
+
+    @Test
+    void aPartitionWithoutAMajorityKeepsItsReplicas() {
+        assertThat(Planner.next(withDown(5, 2, 3), List.of(partition(List.of(1, 2, 3), 1)), 10))
+                .isEmpty();
+    }
+
+    @Test
+    void aPartitionWithAMemberDownIsNotMovedForBalance() {
+        assertThat(Planner.next(withDown(4, 3), placed(nodes(3), 12, 3), 10)).isEmpty();
+    }
+
+    @Test
+    void theOnlyFreeNodeReplacesTheDeadOneBeforeTheDrainedOne() {
+        List<PlannedNode> nodes = nodes(4);
+        nodes.set(1, leaving(2));
+        nodes.set(2, new PlannedNode(3, "", false, false, "node 3 has not answered"));
+
+        assertThat(Planner.next(nodes, List.of(partition(List.of(1, 2, 3), 3)), 10))
+                .extracting(PlannedChange::to)
+                .containsExactly(List.of(1, 4, 2));
+    }
+
+    private static PlannedPartition partition(List<Integer> on, int replicas) {
+        return new PlannedPartition(1, 0, on, replicas, false, Set.of(), Set.of());
+    }
+
+    private static List<PlannedNode> withDown(int count, int... down) {
+        List<PlannedNode> nodes = nodes(count);
+        for (int id : down) {
+            nodes.set(id - 1, new PlannedNode(id, "", false, false, ""));
+        }
+        return nodes;
+    }
+
     /** Random clusters and changes: the moves end, and the result is balanced. */
     @Test
     void everyClusterComesToRestBalanced() {
