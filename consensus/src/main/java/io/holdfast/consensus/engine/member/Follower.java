@@ -52,8 +52,13 @@ final class Follower {
     /** Makes the leader probe at an earlier position, unless the answer belongs to an earlier message. */
     void mismatched(Message.Mismatch answer) {
         isAbsent = false;
-        if (isProbing ? answer.previousIndex() != next - 1 : answer.previousIndex() <= matched) {
+        boolean wasConfirmed = answer.previousIndex() <= matched;
+        if (answer.previousIndex() != next - 1 && (isProbing || wasConfirmed)) {
             return;
+        }
+        if (wasConfirmed) { // its node has an older copy of its disk. If the answer is only late, this costs a probe
+            matched = 0;
+            flushed = 0;
         }
         next = Math.max(matched, Math.min(answer.previousIndex() - 1, answer.hint())) + 1;
         isProbing = true;

@@ -76,8 +76,13 @@ final class PipelinedAppender extends LogAppenderBase {
     private boolean awaitingLink;
     private boolean installing;
 
-    /** A request in flight. {@code previousIndex} is the index of the entry before its first one. */
-    private record Sent(int generation, long previousIndex, long firstIndex, Timestamp at) {}
+    /**
+     * A request in flight.
+     *
+     * @param previousIndex the entry before its first one
+     * @param matchIndex the last entry that the follower had confirmed when the request was sent
+     */
+    private record Sent(int generation, long previousIndex, long firstIndex, long matchIndex, Timestamp at) {}
 
     PipelinedAppender(
             RaftServer.Division division, LeaderState leader, FollowerInfo follower, RaftTransport transport) {
@@ -293,6 +298,7 @@ final class PipelinedAppender extends LogAppenderBase {
                 generation,
                 request.hasPreviousLog() ? request.getPreviousLog().getIndex() : RaftLog.INVALID_LOG_INDEX,
                 entries > 0 ? request.getEntries(0).getIndex() : RaftLog.INVALID_LOG_INDEX,
+                getFollower().getMatchIndex(),
                 Timestamp.currentTime());
         if (entries > 0) {
             data.put(call, sent);
@@ -354,6 +360,10 @@ final class PipelinedAppender extends LogAppenderBase {
         if (sent.generation == generation) {
             LOG.info("{}: the follower needs entry {} next", this, reply.getNextIndex());
             startOver();
+            if (reply.getNextIndex() <= Math.min(sent.previousIndex, sent.matchIndex)) {
+                LOG.warn("{}: the follower has lost confirmed entries, as with an older copy of its disk", this);
+                getFollower().setSnapshotIndex(RaftLog.INVALID_LOG_INDEX); // the only way to lower the match index
+            }
             getFollower().setNextIndex(getNextIndexForInconsistency(sent.firstIndex, reply.getNextIndex()));
             if (reply.getNextIndex() == sent.previousIndex + 1 && !installing) {
                 askAboutInstall();
