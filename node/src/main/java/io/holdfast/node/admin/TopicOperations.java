@@ -74,7 +74,7 @@ public final class TopicOperations {
         this.executor = node.executor();
         this.timer = node.timer();
         this.limits = node.config().limits();
-        this.updates = new TopicUpdates(metadata, access, executor, limits);
+        this.updates = new TopicUpdates(state, metadata, access, executor, limits);
     }
 
     /** The operations, by method. */
@@ -99,6 +99,7 @@ public final class TopicOperations {
         CreateTopicCommand equal = TopicPlan.plan(
                         image,
                         metadata.voters(),
+                        state::isDown,
                         request.getName(),
                         request.getConfig().getPartitions(),
                         request.getConfig().getReplicas(),

@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
@@ -29,12 +30,14 @@ import java.util.concurrent.Executor;
  * again. Two updates of different settings therefore do not revert each other.
  */
 final class TopicUpdates {
+    private final ClusterState state;
     private final MetadataClient metadata;
     private final AccessControl access;
     private final Executor executor;
     private final Limits limits;
 
-    TopicUpdates(MetadataClient metadata, AccessControl access, Executor executor, Limits limits) {
+    TopicUpdates(ClusterState state, MetadataClient metadata, AccessControl access, Executor executor, Limits limits) {
+        this.state = state;
         this.metadata = metadata;
         this.access = access;
         this.executor = executor;
@@ -60,7 +63,12 @@ final class TopicUpdates {
                             TopicRow topic = checked(context, image, request);
                             TopicConfig wanted = wanted(topic, request);
                             if (wanted.getPartitions() != topic.getAssignmentsCount()) {
-                                TopicPlan.grow(image, topic, wanted.getPartitions(), limits.partitionsPerTopicMax());
+                                TopicPlan.grow(
+                                        image,
+                                        state::isDown,
+                                        topic,
+                                        wanted.getPartitions(),
+                                        limits.partitionsPerTopicMax());
                             }
                             return TopicOperations.toApi(topic).toBuilder()
                                     .setConfig(wanted)
@@ -119,7 +127,11 @@ final class TopicUpdates {
         return metadata.submit(
                         MetadataCommand.newBuilder()
                                 .setAddPartitions(TopicPlan.grow(
-                                        image, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
+                                        image,
+                                        state::isDown,
+                                        topic,
+                                        wanted.getPartitions(),
+                                        limits.partitionsPerTopicMax()))
                                 .build(),
                         context.left())
                 .thenApply(reply -> {

@@ -166,7 +166,7 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
     }
 
     private CreateTopicCommand newTopic(MetadataImage image, String name) {
-        CreateTopicCommand topic = TopicPlan.plan(image, node.metadata().voters(), name, 1, 0, 1);
+        CreateTopicCommand topic = TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, 1, 0, 1);
         if (image.engines().targetOr(node.state().formedWith()) == PartitionEngine.PARTITION_ENGINE_RATIS) {
             TopologyLimits.checkRoomOnRatis(
                     image, topic.getAssignments(0), node.config().openMax());

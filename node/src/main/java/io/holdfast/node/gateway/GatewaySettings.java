@@ -33,9 +33,9 @@ public final class GatewaySettings {
         return TopicPlan.defaultReplicas(node.state().image(), node.metadata().voters());
     }
 
-    /** The number of nodes that take new replicas. */
+    /** The number of nodes. */
     public int replicasMax() {
-        return TopicPlan.takers(node.state().image()).size();
+        return node.state().image().nodes().size();
     }
 
     /** @throws Refusal if the caller may not see the settings of a group */

@@ -90,6 +90,7 @@ public final class ClusterPlans {
                 .filter(node -> image.clusterNodes().state(node) == NodeState.NODE_STATE_ACTIVE)
                 .count();
         int odd = active % 2 == 0 ? active - 1 : active;
-        return Math.max(assignment.getReplicaNodesCount(), Math.min(SYSTEM_REPLICAS, odd));
+        return Math.max(
+                Math.max(topic.getReplicas(), assignment.getReplicaNodesCount()), Math.min(SYSTEM_REPLICAS, odd));
     }
 }

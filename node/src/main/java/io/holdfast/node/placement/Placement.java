@@ -25,8 +25,7 @@ public final class Placement {
     public static List<PartitionAssignment> place(
             Collection<NodeRow> nodes, Collection<PartitionAssignment> existing, int partitions, int replicas) {
         if (replicas > nodes.size()) {
-            throw new IllegalArgumentException("request at most " + nodes.size()
-                    + " replicas, or start more nodes: this is the number of active nodes");
+            throw new IllegalArgumentException("request at most " + nodes.size() + " replicas, or start more nodes");
         }
         Map<Integer, Integer> load = new HashMap<>();
         Map<Integer, Integer> leads = new HashMap<>();

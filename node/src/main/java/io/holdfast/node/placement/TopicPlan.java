@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /** Validates requests for topics, and converts them to metadata commands. */
@@ -31,6 +32,8 @@ public final class TopicPlan {
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1," + NAME_CHARACTERS_MAX + "}");
     private static final int REPLICAS_DEFAULT = 3;
+    private static final List<NodeState> NOT_ACTIVE =
+            List.of(NodeState.NODE_STATE_CORDONED, NodeState.NODE_STATE_DRAINING, NodeState.NODE_STATE_REMOVING);
 
     private TopicPlan() {}
 
@@ -38,12 +41,19 @@ public final class TopicPlan {
      * @param image the current metadata; nodes that it does not contain get no replicas
      * @param nodesMeant intended number of nodes in the cluster. Nodes that have not joined yet count for the default number of replicas,
      *     so that a topic created early does not permanently have a single copy
+     * @param isDown whether a node does not answer
      * @param partitions 0 for the default
      * @param replicas 0 for the default
      * @throws Refusal if the topic is not possible
      */
     public static CreateTopicCommand plan(
-            MetadataImage image, int nodesMeant, String name, int partitions, int replicas, int partitionsMax) {
+            MetadataImage image,
+            int nodesMeant,
+            IntPredicate isDown,
+            String name,
+            int partitions,
+            int replicas,
+            int partitionsMax) {
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
             throw Refusal.invalid("use a topic name with 1 to " + NAME_CHARACTERS_MAX
                     + " of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
@@ -59,16 +69,12 @@ public final class TopicPlan {
                     "request 1 to " + partitionsMax + " partitions, not " + Integer.toUnsignedString(partitions));
         }
         int copies = replicas == 0 ? defaultReplicas(image, nodesMeant) : replicas;
-        checkOdd(copies);
-        try {
-            return withEpoch(image, name)
-                    .setName(name)
-                    .setReplicas(copies)
-                    .addAllAssignments(Placement.place(takers(image), existing(image), count, copies))
-                    .build();
-        } catch (IllegalArgumentException e) {
-            throw Refusal.invalid(String.valueOf(e.getMessage()));
-        }
+        checkReplicas(copies, image);
+        return withEpoch(image, name)
+                .setName(name)
+                .setReplicas(copies)
+                .addAllAssignments(place(image, isDown, count, copies))
+                .build();
     }
 
     /** @param nodesMeant see {@link #plan} */
@@ -144,7 +150,8 @@ public final class TopicPlan {
      * @param partitions the new total number of partitions
      * @throws Refusal if that is not possible
      */
-    public static AddPartitionsCommand grow(MetadataImage image, TopicRow topic, int partitions, int partitionsMax) {
+    public static AddPartitionsCommand grow(
+            MetadataImage image, IntPredicate isDown, TopicRow topic, int partitions, int partitionsMax) {
         int now = topic.getAssignmentsCount();
         if (partitions < now) {
             throw Refusal.invalid("keep the partitions of topic '" + topic.getName() + "' or add some: it has " + now
@@ -161,8 +168,7 @@ public final class TopicPlan {
         }
         try {
             List<PartitionAssignment> pieces = TopicSplits.plan(topic, partitions - now);
-            List<PartitionAssignment> placed =
-                    Placement.place(takers(image), existing(image), pieces.size(), topic.getReplicas());
+            List<PartitionAssignment> placed = place(image, isDown, pieces.size(), topic.getReplicas());
             AddPartitionsCommand.Builder command =
                     AddPartitionsCommand.newBuilder().setTopic(topic.getName()).setExpectedPartitions(now);
             for (int i = 0; i < pieces.size(); i++) {
@@ -174,17 +180,39 @@ public final class TopicPlan {
         }
     }
 
-    private static List<PartitionAssignment> existing(MetadataImage image) {
+    /** If too few nodes take replicas, the partitions start with fewer. The {@link Planner} adds the others as soon as it can. */
+    private static List<PartitionAssignment> place(
+            MetadataImage image, IntPredicate isDown, int partitions, int replicas) {
         List<PartitionAssignment> existing = new ArrayList<>();
         image.topics().values().forEach(topic -> existing.addAll(topic.getAssignmentsList()));
-        return existing;
+        List<NodeRow> takers = takers(image, isDown, replicas);
+        return Placement.place(takers, existing, partitions, Math.min(replicas, takers.size()));
     }
 
-    /** The nodes that can get new replicas. */
-    public static List<NodeRow> takers(MetadataImage image) {
-        return image.nodes().values().stream()
-                .filter(node -> image.clusterNodes().state(node.getNodeId()) == NodeState.NODE_STATE_ACTIVE)
+    /**
+     * The active nodes that answer. Nodes that are not active are added only to reach a majority of the replicas, so that an acknowledged
+     * record is on as many disks as usual. Active nodes that do not answer get the remaining replicas, and catch up when they return.
+     */
+    private static List<NodeRow> takers(MetadataImage image, IntPredicate isDown, int replicas) {
+        int majority = replicas / 2 + 1;
+        List<NodeRow> takers = new ArrayList<>(nodes(image, isDown.negate(), List.of(NodeState.NODE_STATE_ACTIVE)));
+        fill(takers, majority, nodes(image, isDown.negate(), NOT_ACTIVE));
+        fill(takers, replicas, nodes(image, isDown, List.of(NodeState.NODE_STATE_ACTIVE)));
+        fill(takers, majority, nodes(image, isDown, NOT_ACTIVE));
+        return takers;
+    }
+
+    /** In the order of the states. */
+    private static List<NodeRow> nodes(MetadataImage image, IntPredicate which, List<NodeState> states) {
+        return states.stream()
+                .flatMap(state -> image.nodes().values().stream()
+                        .filter(node -> which.test(node.getNodeId())
+                                && image.clusterNodes().state(node.getNodeId()) == state))
                 .toList();
+    }
+
+    private static void fill(List<NodeRow> takers, int size, List<NodeRow> from) {
+        from.stream().limit(Math.max(0, size - takers.size())).forEach(takers::add);
     }
 
     /** @throws Refusal if a topic cannot have this number of replicas */

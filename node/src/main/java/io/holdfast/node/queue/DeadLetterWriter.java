@@ -60,8 +60,9 @@ final class DeadLetterWriter {
         if (source == null) {
             throw Refusal.of(ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, "the topic was deleted");
         }
-        CreateTopicCommand.Builder topic =
-                plan(image, name, source.getReplicas()).setDeadLettersOf(group.getGroupId());
+        // Nodes may have been removed since the source was created.
+        int replicas = source.getReplicas() <= image.nodes().size() ? source.getReplicas() : 0;
+        CreateTopicCommand.Builder topic = plan(image, name, replicas).setDeadLettersOf(group.getGroupId());
         if (image.declarationOf(group) != null) {
             topic.setConfig(DeadLetterTargets.isNamed(group) ? UNDELIVERED : DISCARDED);
         }
@@ -69,7 +70,7 @@ final class DeadLetterWriter {
     }
 
     private CreateTopicCommand.Builder plan(MetadataImage image, String name, int replicas) {
-        return TopicPlan.plan(image, node.metadata().voters(), name, 1, replicas, 1).toBuilder();
+        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, 1, replicas, 1).toBuilder();
     }
 
     /** The temporary queues of a namespace share one topic, because most of their names are used only once. */

@@ -44,7 +44,8 @@ public final class SystemShards {
                 ? CompletableFuture.completedFuture(of(row, name))
                 : metadata.getOrCreateTopic(
                                 topic,
-                                image -> TopicPlan.plan(image, metadata.voters(), topic, SHARDS, 0, SHARDS),
+                                image -> TopicPlan.plan(
+                                        image, metadata.voters(), state::isDown, topic, SHARDS, 0, SHARDS),
                                 context.left())
                         .thenApply(created -> of(created, name));
     }

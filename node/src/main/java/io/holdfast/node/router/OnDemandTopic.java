@@ -54,7 +54,7 @@ public final class OnDemandTopic {
 
     private CreateTopicCommand plan(MetadataImage image) {
         FeatureLevel.require(image, FeatureLevel.SECOND, "the topic " + name);
-        return TopicPlan.plan(image, node.metadata().voters(), name, 1, 0, 1).toBuilder()
+        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, 1, 0, 1).toBuilder()
                 .setConfig(config)
                 .build();
     }

@@ -8,8 +8,12 @@ import io.holdfast.consensus.metadata.ClusterNodes;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.v1.NodeState;
 import io.holdfast.v1.PartitionKeys;
 import io.holdfast.v1.SplitOff;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -21,16 +25,17 @@ class TopicPlanTest {
     @ParameterizedTest
     @CsvSource({"1, 1, 1", "3, 3, 3", "4, 3, 3", "5, 5, 3", "2, 2, 1"})
     void shouldChooseAnOddNumberOfReplicasUpToThree(int joined, int meant, int replicas) {
-        assertThat(TopicPlan.plan(image(joined), meant, "t", 0, 0, 100).getReplicas())
+        assertThat(TopicPlan.plan(image(joined), meant, id -> false, "t", 0, 0, 100)
+                        .getReplicas())
                 .isEqualTo(replicas);
     }
 
     @Test
     void shouldRefuseRatherThanKeepOneCopyWhenNodesAreStillToCome() {
-        assertThatThrownBy(() -> TopicPlan.plan(image(1), 3, "t", 0, 0, 100))
+        assertThatThrownBy(() -> TopicPlan.plan(image(1), 3, id -> false, "t", 0, 0, 100))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("start more nodes");
-        assertThat(TopicPlan.plan(image(1), 3, "t", 0, 1, 100).getReplicas())
+        assertThat(TopicPlan.plan(image(1), 3, id -> false, "t", 0, 1, 100).getReplicas())
                 .as("one copy, for those who ask for it")
                 .isEqualTo(1);
     }
@@ -46,7 +51,7 @@ class TopicPlanTest {
                         .setSplitOff(SplitOff.newBuilder().setParent(parent).setParentEnd(5))
                         .build(),
                 PartitionKeys.newBuilder().setHashFirst(20).setHashLast(-1).build());
-        CreateTopicCommand topic = TopicPlan.plan(image(1), 1, "t", 3, 1, 100);
+        CreateTopicCommand topic = TopicPlan.plan(image(1), 1, id -> false, "t", 3, 1, 100);
 
         if (valid) {
             assertThat(TopicPlan.withKeys(image(1), topic, keys)
@@ -57,6 +62,52 @@ class TopicPlanTest {
         } else {
             assertThatThrownBy(() -> TopicPlan.withKeys(image(1), topic, keys)).isInstanceOf(Refusal.class);
         }
+    }
+
+    /** Each digit is a node. */
+    @ParameterizedTest
+    @CsvSource({
+        "3, 3, '', 3, 12",
+        "3, 23, '', 3, 12",
+        "3, 123, '', 3, 12",
+        "3, '', 3, 3, 123",
+        "3, 3, 2, 3, 123",
+        "3, 3, 3, 3, 12",
+        "4, '', 2, 3, 134",
+        "5, '', 12, 3, 345",
+        "3, 2, 1, 1, 3",
+        "1, 1, '', 1, 1"
+    })
+    void shouldPlaceAMajorityOnNodesThatAnswer(
+            int nodes, String notActive, String down, int replicas, String expected) {
+        for (NodeState state :
+                List.of(NodeState.NODE_STATE_CORDONED, NodeState.NODE_STATE_DRAINING, NodeState.NODE_STATE_REMOVING)) {
+            MetadataImage image = image(nodes);
+            for (int node : digits(notActive)) {
+                image = image.withNodeState(node, state);
+            }
+
+            CreateTopicCommand created = TopicPlan.plan(image, nodes, digits(down)::contains, "t", 4, replicas, 100);
+            TopicRow topic = TopicRow.newBuilder()
+                    .setReplicas(created.getReplicas())
+                    .addAllAssignments(created.getAssignmentsList())
+                    .build();
+            List<PartitionAssignment> all = new ArrayList<>(created.getAssignmentsList());
+            all.addAll(
+                    TopicPlan.grow(image, digits(down)::contains, topic, 8, 100).getAssignmentsList());
+
+            assertThat(created.getReplicas())
+                    .as("the number that the planner restores")
+                    .isEqualTo(replicas);
+            assertThat(all)
+                    .hasSize(8)
+                    .allSatisfy(one -> assertThat(one.getReplicaNodesList())
+                            .containsExactlyInAnyOrderElementsOf(digits(expected)));
+        }
+    }
+
+    private static List<Integer> digits(String text) {
+        return text.chars().mapToObj(Character::getNumericValue).toList();
     }
 
     private static MetadataImage image(int nodes) {
