@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +29,9 @@ public final class AmqpChecker implements Checker {
 
     private final Set<Copy> received = new HashSet<>();
     private final Set<Copy> receivedAsNew = new HashSet<>();
+    /** Values with a delivery that was not at risk. */
+    private final Set<Long> delivered = new HashSet<>();
+
     private final List<String> ended = new ArrayList<>();
 
     private record Copy(String queue, long value) {}
@@ -50,12 +54,15 @@ public final class AmqpChecker implements Checker {
         JsonNode value = event.value();
         if (event.f().equals("amqp-publish")) {
             List<Long> values = value.get(1).valueStream().map(JsonNode::asLong).toList();
-            Batch batch = new Batch(value.get(0).asText(), values, event.type());
+            Batch batch = new Batch(value.get(0).asText(), values, event.outcome());
             values.forEach(one -> batches.put(one, batch));
         } else if (event.f().equals("amqp-receive") && event.type() == Type.OK) {
             received(
                     new Copy(value.get(0).asText(), value.get(1).asLong()),
                     value.get(2).asBoolean());
+            if (!event.isAtRisk()) {
+                delivered.add(value.get(1).asLong());
+            }
         } else if (event.f().equals("amqp-end") && event.type() == Type.OK) {
             value.forEach(queue -> ended.add(queue.asText()));
         }
@@ -69,6 +76,12 @@ public final class AmqpChecker implements Checker {
         } else if (!isRedelivered && !receivedAsNew.add(copy) && !batch.way().equals("expire")) {
             findings.add("duplicated", copy.toString());
         }
+    }
+
+    /** No acknowledgement of a consumer is confirmed, so each may be undone. */
+    @Override
+    public void rollBack(Rollback rollback) {
+        receivedAsNew.clear();
     }
 
     @Override
@@ -92,7 +105,7 @@ public final class AmqpChecker implements Checker {
             missing.forEach(copy -> findings.add("lost", copy + " by " + batch.way()));
         } else if (batch.way().equals("tx")
                 && !missing.isEmpty()
-                && missing.size() < ended.size() * batch.values().size()) {
+                && batch.values().stream().anyMatch(delivered::contains)) {
             findings.add("torn", "of " + batch.values() + ", these are missing: " + missing);
         }
     }

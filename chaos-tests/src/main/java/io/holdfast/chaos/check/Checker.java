@@ -1,6 +1,7 @@
 package io.holdfast.chaos.check;
 
 import io.holdfast.chaos.history.Event;
+import io.holdfast.chaos.history.Rollback;
 import java.util.Set;
 
 /** Checks one kind of operation in a history, event by event. One thread. */
@@ -12,6 +13,9 @@ public interface Checker {
 
     /** Called in the order of the history. */
     void accept(Event event);
+
+    /** Called at the place of a rollback in the history. */
+    default void rollBack(Rollback rollback) {}
 
     /** Called once, after the last event. */
     Verdict finish();

@@ -2,6 +2,7 @@ package io.holdfast.chaos.check;
 
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.HistoryReader;
+import io.holdfast.chaos.history.Rollback;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +56,11 @@ public final class Checkers {
     private static void show(
             Event event, Map<String, Checker> byOperation, Map<Checker, Boolean> used, Map<String, Long> unknown) {
         if (event.isNemesis()) {
+            if (event.f().equals(Rollback.FAULT)) {
+                used.keySet()
+                        .forEach(checker ->
+                                checker.rollBack(Rollback.valueOf(event.value().asText())));
+            }
             return;
         }
         Checker checker = byOperation.get(event.f());

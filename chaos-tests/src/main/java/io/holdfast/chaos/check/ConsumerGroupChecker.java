@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,18 +28,27 @@ import java.util.TreeSet;
  * </ul>
  */
 public final class ConsumerGroupChecker implements Checker {
+    /** A longer step over offsets without an acknowledged record is a jump of the log. */
+    private static final long STEP_MAX = 1_000_000;
+
     private final Findings findings = new Findings();
     private final Map<Long, Long> invoked = new HashMap<>();
     private final Map<Long, Partition> partitions = new TreeMap<>();
 
     private record Take(long first, long last, long invoked, long completed) {}
 
-    private record Commit(long offset, long invoked) {}
+    private record Commit(long offset, long invoked, boolean isAtRisk) {}
 
     private static final class Partition {
         final List<Long> published = new ArrayList<>();
         final NavigableMap<Long, List<Take>> takes = new TreeMap<>();
         final NavigableMap<Long, List<Commit>> commits = new TreeMap<>();
+        long takenBeforeRollback;
+        long committedBeforeRollback;
+
+        boolean jumps(long from, long to) {
+            return to - from > STEP_MAX && published.stream().noneMatch(offset -> offset >= from && offset < to);
+        }
 
         NavigableSet<Long> epochs() {
             NavigableSet<Long> all = new TreeSet<>(takes.keySet());
@@ -69,13 +79,16 @@ public final class ConsumerGroupChecker implements Checker {
             return;
         }
         switch (event.f()) {
-            case "publish" ->
-                partition(event.value()).published.add(event.value().get(1).asLong());
+            case "publish" -> {
+                if (!event.isAtRisk()) {
+                    partition(event.value()).published.add(event.value().get(1).asLong());
+                }
+            }
             case "commit" ->
                 partition(event.value())
                         .commits
                         .computeIfAbsent(event.value().get(1).asLong(), e -> new ArrayList<>())
-                        .add(new Commit(event.value().get(2).asLong(), asked));
+                        .add(new Commit(event.value().get(2).asLong(), asked, event.isAtRisk()));
             default ->
                 event.value()
                         .forEach(one -> partition(one)
@@ -89,18 +102,39 @@ public final class ConsumerGroupChecker implements Checker {
         return partitions.computeIfAbsent(value.get(0).asLong(), p -> new Partition());
     }
 
+    /** Epochs may start again, so the owners before and after it are judged apart. */
+    @Override
+    public void rollBack(Rollback rollback) {
+        partitions.forEach((number, partition) -> {
+            partition.takenBeforeRollback = checkOwners("partition " + number, partition);
+            partition.committedBeforeRollback = partition.commits.values().stream()
+                    .flatMap(List::stream)
+                    .filter(commit -> !commit.isAtRisk)
+                    .mapToLong(Commit::offset)
+                    .max()
+                    .orElse(0);
+            partition.takes.clear();
+            partition.commits.clear();
+        });
+    }
+
     @Override
     public Verdict finish() {
         partitions.forEach((number, partition) -> {
             String name = "partition " + number;
-            findStale(name, partition);
-            long end = findSkipped(name, partition);
-            findReadAgain(name, partition);
+            long end = checkOwners(name, partition);
             partition.published.stream()
                     .filter(offset -> offset >= end)
                     .forEach(offset -> findings.add("unread", name + ": offset " + offset + ", given up to " + end));
         });
         return findings.verdict(name());
+    }
+
+    /** @return the first offset that no member got */
+    private long checkOwners(String name, Partition partition) {
+        findStale(name, partition);
+        findReadAgain(name, partition);
+        return findSkipped(name, partition);
     }
 
     /** Records or commits of an owner after there was a later one. */
@@ -124,11 +158,11 @@ public final class ConsumerGroupChecker implements Checker {
 
     /** @return the first offset that no member got */
     private long findSkipped(String name, Partition partition) {
-        long end = 0;
+        long end = partition.takenBeforeRollback;
         for (Map.Entry<Long, List<Take>> owner : partition.takes.entrySet()) {
             long next = end;
             for (Take take : owner.getValue()) {
-                if (take.first > next) {
+                if (take.first > next && !partition.jumps(next, take.first)) {
                     findings.add(
                             "skipped",
                             name + ": owner " + owner.getKey() + " got " + take.first + ", and " + next
@@ -142,7 +176,7 @@ public final class ConsumerGroupChecker implements Checker {
     }
 
     private void findReadAgain(String name, Partition partition) {
-        long committed = 0;
+        long committed = partition.committedBeforeRollback;
         for (long epoch : partition.epochs()) {
             for (Take take : partition.takes.getOrDefault(epoch, List.of())) {
                 if (take.first < committed) {

@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,6 +48,8 @@ public final class ListAppendChecker implements Checker {
         final Map<Long, Append> appends = new HashMap<>();
         final List<Long> acknowledged = new ArrayList<>();
         List<Long> longest = List.of();
+        /** The state after the last operation that was not at risk. */
+        Reading lasting = new Reading(0, 0);
     }
 
     @Override
@@ -82,6 +85,9 @@ public final class ListAppendChecker implements Checker {
                 }
             }
             default -> findings.add("bad-history", operation + " at index " + event.index());
+        }
+        if (event.outcome() == Type.OK) {
+            key.lasting = new Reading(key.acknowledged.size(), key.longest.size());
         }
     }
 
@@ -133,6 +139,17 @@ public final class ListAppendChecker implements Checker {
             findings.add("incompatible-order", where + ": " + list + " after " + key.longest);
         }
         key.longest = longer;
+    }
+
+    @Override
+    public void rollBack(Rollback rollback) {
+        readings.clear();
+        for (Lists key : keys.values()) {
+            key.acknowledged
+                    .subList(key.lasting.acknowledged, key.acknowledged.size())
+                    .clear();
+            key.longest = key.longest.subList(0, key.lasting.longest);
+        }
     }
 
     @Override

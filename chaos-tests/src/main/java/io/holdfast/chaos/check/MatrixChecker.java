@@ -47,7 +47,7 @@ public final class MatrixChecker implements Checker {
     public void accept(Event event) {
         findings.count(event);
         JsonNode value = event.value();
-        switch (event.type().text() + " " + event.f()) {
+        switch (event.outcome().text() + " " + event.f()) {
             case "ok matrix-plan" -> {
                 plan = new ObjectMapper().convertValue(value, Plan.class);
                 ledger = new MatrixLedger(plan);

@@ -1,8 +1,11 @@
 package io.holdfast.chaos.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +40,7 @@ public final class MqttChecker implements Checker {
     /** By the process that reads a retained message. */
     private final Map<Long, Long> lastAcknowledgedBeforeRead = new HashMap<>();
 
+    private final SetMultimap<String, Message> receivedSinceRollback = HashMultimap.create();
     private final List<String> ended = new ArrayList<>();
 
     private record Message(String name, long value) {
@@ -79,8 +83,10 @@ public final class MqttChecker implements Checker {
         switch (event.f()) {
             case "mqtt-publish" -> {
                 Message message = Message.at(value, 0);
-                acknowledged.add(message);
-                lastAcknowledgedByName.merge(message.name(), message.value(), Math::max);
+                if (!event.isAtRisk()) {
+                    acknowledged.add(message);
+                    lastAcknowledgedByName.merge(message.name(), message.value(), Math::max);
+                }
             }
             case "mqtt-receive" ->
                 received(
@@ -98,7 +104,8 @@ public final class MqttChecker implements Checker {
     }
 
     private void received(String subscription, Message message, int qos) {
-        boolean isNew = receivedBy(subscription).add(message);
+        receivedBy(subscription).add(message);
+        boolean isNew = receivedSinceRollback.put(subscription, message);
         if (!published.contains(message)) {
             findings.add("unexpected", message + " by " + subscription);
         } else if (!isNew && qos == EXACTLY_ONCE) {
@@ -118,6 +125,12 @@ public final class MqttChecker implements Checker {
         } else if (acknowledged.contains(message) && message.value() < last) {
             findings.add("stale", message + " after the acknowledgement of " + last);
         }
+    }
+
+    /** No acknowledgement of a consumer is confirmed, so each may be undone. */
+    @Override
+    public void rollBack(Rollback rollback) {
+        receivedSinceRollback.clear();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +34,9 @@ public final class PubSubChecker implements Checker {
     private final Set<Copy> received = new LinkedHashSet<>();
 
     private final Set<Copy> processed = new HashSet<>();
-    private final Set<Ack> acknowledged = new HashSet<>();
+    /** For each, whether it is at risk. */
+    private final Map<Ack, Boolean> acknowledged = new HashMap<>();
+
     private final List<String> ended = new ArrayList<>();
 
     private record Message(String key, long value) {}
@@ -57,13 +60,13 @@ public final class PubSubChecker implements Checker {
         findings.count(event);
         JsonNode value = event.value();
         if (event.f().equals("pubsub-publish")) {
-            Set<Message> messages = event.type() == Type.OK ? confirmed : published;
+            Set<Message> messages = event.outcome() == Type.OK ? confirmed : published;
             value.get(1).forEach(one -> messages.add(new Message(value.get(0).asText(), one.asLong())));
         } else if (event.type() == Type.OK) {
             switch (event.f()) {
                 case "pubsub-receive" -> received(value);
                 case "pubsub-ack" ->
-                    acknowledged(new Ack(value.get(0).asText(), value.get(1).asText()));
+                    acknowledged(new Ack(value.get(0).asText(), value.get(1).asText()), event.isAtRisk());
                 default -> value.forEach(subscription -> ended.add(subscription.asText()));
             }
         }
@@ -80,15 +83,20 @@ public final class PubSubChecker implements Checker {
         if (!published.contains(message)) {
             findings.add("unexpected", copy.toString());
         }
-        if (acknowledged.contains(new Ack(copy.subscription(), id))) {
+        if (acknowledged.containsKey(new Ack(copy.subscription(), id))) {
             findings.add("returned", copy + " with the id " + id);
         }
     }
 
-    private void acknowledged(Ack ack) {
-        if (!acknowledged.add(ack)) {
+    private void acknowledged(Ack ack, boolean isAtRisk) {
+        if (acknowledged.put(ack, isAtRisk) != null) {
             findings.add("acknowledged-twice", ack.toString());
         }
+    }
+
+    @Override
+    public void rollBack(Rollback rollback) {
+        acknowledged.values().removeIf(rollback::mayRepeat);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,9 +54,14 @@ public final class QueueChecker implements Checker {
         final Map<Long, Long> settleInvoked = new HashMap<>();
         int done;
         int dead;
+        boolean wasLeased;
         boolean settledDead;
         boolean perhapsEnded;
         boolean leftOver;
+        boolean isAtRisk;
+        /** Whether it may have a dead letter from before a restore, and still be delivered. */
+        boolean mayHaveOldLetter;
+
         long endedAt = Long.MAX_VALUE;
     }
 
@@ -104,7 +110,7 @@ public final class QueueChecker implements Checker {
     private void enqueue(Event event) {
         Element element = elements.computeIfAbsent(event.value().asLong(), v -> new Element());
         if (event.type() != Type.INVOKE) {
-            element.put = event.type();
+            element.put = event.outcome();
         }
     }
 
@@ -116,6 +122,7 @@ public final class QueueChecker implements Checker {
             element = new Element();
             elements.put(value, element);
         }
+        element.isAtRisk |= event.isAtRisk();
         return element;
     }
 
@@ -149,6 +156,7 @@ public final class QueueChecker implements Checker {
             }
         }
         element.leases.add(mine);
+        element.wasLeased = true;
     }
 
     private void settle(Event event) {
@@ -193,18 +201,34 @@ public final class QueueChecker implements Checker {
         }
     }
 
+    /** A value that may come again need not, if it was done. One that was rejected must come again or have its dead letter. */
+    @Override
+    public void rollBack(Rollback rollback) {
+        for (Element element : elements.values()) {
+            if (rollback.mayRepeat(element.isAtRisk)) {
+                element.mayHaveOldLetter = rollback == Rollback.RESTORE && element.done == 0;
+                element.perhapsEnded |= element.done > 0;
+                element.done = 0;
+                element.settledDead = false;
+                element.endedAt = Long.MAX_VALUE;
+                element.leases.clear();
+            }
+        }
+    }
+
     @Override
     public Verdict finish() {
         elements.forEach((value, element) -> {
-            if (element.done > 1 || element.dead > 1) {
+            int newLetters = element.dead - (element.mayHaveOldLetter ? 1 : 0);
+            if (element.done > 1 || newLetters > 1) {
                 findings.add(
                         "duplicated",
                         "value " + value + " is done " + element.done + " and dead " + element.dead + " times");
             }
-            if (element.done > 0 && element.dead > 0) {
+            if (element.done > 0 && newLetters > 0) {
                 findings.add("done-and-dead", "value " + value + " is done, and dead all the same");
             }
-            boolean cameOut = element.done > 0 || element.dead > 0 || !element.leases.isEmpty() || element.leftOver;
+            boolean cameOut = element.done > 0 || element.dead > 0 || element.wasLeased || element.leftOver;
             if (element.put == Type.FAIL && cameOut) {
                 findings.add("aborted-read", "value " + value + " came out, but putting it in had failed");
             }

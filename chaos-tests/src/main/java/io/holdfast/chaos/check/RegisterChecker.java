@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,6 +32,9 @@ public final class RegisterChecker implements Checker {
     private final Findings findings = new Findings();
     private final Map<String, List<Event>> events = new TreeMap<>();
 
+    /** By key: its last event before the rollback. */
+    private final Map<String, Event> beforeRollback = new HashMap<>();
+
     /** A running operation, which may take effect. */
     private record Pending(
             String f, @Nullable Long x, @Nullable Long wanted) {}
@@ -53,6 +57,11 @@ public final class RegisterChecker implements Checker {
         findings.count(event);
         events.computeIfAbsent(event.value().get(0).asText(), key -> new ArrayList<>())
                 .add(event);
+    }
+
+    @Override
+    public void rollBack(Rollback rollback) {
+        events.forEach((key, ofKey) -> beforeRollback.put(key, ofKey.get(ofKey.size() - 1)));
     }
 
     @Override
@@ -89,12 +98,19 @@ public final class RegisterChecker implements Checker {
                     }
                 }
             }
+            Set<State> earlier = new HashSet<>();
             for (Event event : all) {
+                if (event.isAtRisk()) {
+                    states.forEach(state -> earlier.add(new State(state.value, 0)));
+                }
                 boolean goesOn = event.type() == Type.INVOKE
                         ? invoke(event, completions.get(event.index()))
                         : event.type() != Type.OK || happened(event);
                 if (!goesOn) {
                     return;
+                }
+                if (event.equals(beforeRollback.get(key))) {
+                    states.addAll(earlier);
                 }
             }
         }

@@ -51,7 +51,7 @@ public final class ScheduleChecker implements Checker {
             case "schedule" -> {
                 Fate fate = fates.computeIfAbsent(event.value().get(0).asLong(), v -> new Fate());
                 if (event.type() != Type.INVOKE) {
-                    fate.scheduled = event.type();
+                    fate.scheduled = event.outcome();
                 }
                 if (!event.value().get(1).isNull()) {
                     fate.due = event.value().get(1).asLong();
@@ -59,7 +59,7 @@ public final class ScheduleChecker implements Checker {
             }
             case "cancel" -> {
                 if (event.type() != Type.INVOKE) {
-                    fates.computeIfAbsent(event.value().asLong(), v -> new Fate()).cancelled = event.type();
+                    fates.computeIfAbsent(event.value().asLong(), v -> new Fate()).cancelled = event.outcome();
                 }
             }
             default -> {

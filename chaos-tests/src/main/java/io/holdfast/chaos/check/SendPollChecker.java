@@ -3,12 +3,13 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>phantom-value: never sent; aborted-read: read although its send had failed
  *   <li>reordered-send: a value is behind one that was sent after its acknowledgement
  *   <li>nonmonotonic-poll: a reader returns to an earlier offset; poll-skip: a reader skips an existing record
+ *   <li>hole: a rollback has removed a record, and kept a later one
  *   <li>no-final-poll: no client read everything at the end, so lost records cannot be detected
  * </ul>
  */
 public final class SendPollChecker implements Checker {
-    private static final long NOTHING = Long.MIN_VALUE;
 
     private final Findings findings = new Findings();
     private final Map<String, Key> keys = new TreeMap<>();
@@ -43,6 +44,8 @@ public final class SendPollChecker implements Checker {
 
         long offset = -1;
         boolean polled;
+        /** Whether it was acknowledged or polled by an operation that was not at risk. */
+        boolean lasts;
 
         /** @param after highest offset of the key that was acknowledged before this value was sent; -1 for none */
         Sent(long after) {
@@ -56,22 +59,21 @@ public final class SendPollChecker implements Checker {
     /** The known facts about a key. */
     private static final class Key {
         final Map<Long, Sent> values = new HashMap<>();
-        final Map<String, BitSet> finallyOn = new TreeMap<>();
-        long[] valueAt = new long[0];
+        final Map<String, Set<Long>> finallyOn = new TreeMap<>();
+        final NavigableMap<Long, Long> valueAt = new TreeMap<>();
+        /** The offsets that the rollback may have removed. */
+        final Set<Long> atRisk = new HashSet<>();
+
+        long lastBeforeRollback = -1;
         long acknowledged = -1;
         long start;
 
-        long at(long offset) {
-            return offset < valueAt.length ? valueAt[(int) offset] : NOTHING;
+        boolean isUndone(long offset) {
+            return atRisk.contains(offset) && !isLeft(offset);
         }
 
-        void set(long offset, long value) {
-            if (offset >= valueAt.length) {
-                int before = valueAt.length;
-                valueAt = Arrays.copyOf(valueAt, (int) Math.max(offset + 1, Math.min(before * 2L, 1 << 28)));
-                Arrays.fill(valueAt, before, valueAt.length, NOTHING);
-            }
-            valueAt[(int) offset] = value;
+        boolean isLeft(long offset) {
+            return finallyOn.values().stream().anyMatch(offsets -> offsets.contains(offset));
         }
     }
 
@@ -142,10 +144,9 @@ public final class SendPollChecker implements Checker {
 
     /** A response says that a value is at an offset. */
     private void place(Event event, String name, Key key, long offset, long value, Sent known) {
-        long before = key.at(offset);
-        if (before == NOTHING) {
-            key.set(offset, value);
-        } else if (before != value) {
+        known.lasts |= !event.isAtRisk();
+        Long before = key.valueAt.putIfAbsent(offset, value);
+        if (before != null && before != value) {
             findings.add(
                     "inconsistent-offsets",
                     "offset " + offset + " of key " + name + " is value " + before + ", and value " + value
@@ -167,7 +168,7 @@ public final class SendPollChecker implements Checker {
         if (event.isFinal() && node != null) {
             for (JsonNode name : event.value()) {
                 Key key = key(name.asText());
-                key.finallyOn.computeIfAbsent(node, n -> new BitSet());
+                key.finallyOn.computeIfAbsent(node, n -> new HashSet<>());
                 key.start = Math.max(key.start, event.start());
             }
         }
@@ -213,7 +214,17 @@ public final class SendPollChecker implements Checker {
         }
         String node = event.node();
         if (event.isFinal() && node != null) {
-            key.finallyOn.computeIfAbsent(node, n -> new BitSet()).set((int) offset);
+            key.finallyOn.computeIfAbsent(node, n -> new HashSet<>()).add(offset);
+        }
+    }
+
+    @Override
+    public void rollBack(Rollback rollback) {
+        for (Key key : keys.values()) {
+            key.lastBeforeRollback = key.valueAt.isEmpty() ? -1 : key.valueAt.lastKey();
+            key.values.values().stream()
+                    .filter(sent -> !sent.lasts && sent.offset >= 0)
+                    .forEach(sent -> key.atRisk.add(sent.offset));
         }
     }
 
@@ -221,12 +232,13 @@ public final class SendPollChecker implements Checker {
     public Verdict finish() {
         for (Skip skip : skips) {
             Key key = key(skip.key);
-            for (long offset = skip.from; offset < skip.to; offset++) {
-                if (key.at(offset) != NOTHING) {
+            for (long offset : key.valueAt.subMap(skip.from, skip.to).keySet()) {
+                if (!key.isUndone(offset)) {
                     findings.add(
                             "poll-skip",
                             "process " + skip.process + " goes from offset " + (skip.from - 1) + " of key " + skip.key
-                                    + " to " + skip.to + " over value " + key.at(offset) + ", at index " + skip.index);
+                                    + " to " + skip.to + " over value " + key.valueAt.get(offset) + ", at index "
+                                    + skip.index);
                     break;
                 }
             }
@@ -240,6 +252,9 @@ public final class SendPollChecker implements Checker {
             findings.add("no-final-poll", "key " + name + " was not read from its start at the end");
             return;
         }
+        key.atRisk.stream()
+                .filter(offset -> offset >= key.start && key.isUndone(offset))
+                .forEach(offset -> findHole(name, key, offset));
         key.values.forEach((value, sent) -> {
             if (sent.outcome == Type.FAIL && sent.polled) {
                 findings.add("aborted-read", "value " + value + " of key " + name + " was polled, but its send failed");
@@ -247,9 +262,12 @@ public final class SendPollChecker implements Checker {
             if (sent.outcome != Type.OK || (sent.offset >= 0 && sent.offset < key.start)) {
                 return;
             }
+            if (key.isUndone(sent.offset)) {
+                return;
+            }
             List<String> without = new ArrayList<>();
             key.finallyOn.forEach((node, offsets) -> {
-                if (sent.offset < 0 || !offsets.get((int) sent.offset)) {
+                if (sent.offset < 0 || !offsets.contains(sent.offset)) {
                     without.add(node);
                 }
             });
@@ -266,13 +284,20 @@ public final class SendPollChecker implements Checker {
             }
         });
         if (key.finallyOn.size() > 1) {
-            Map<BitSet, String> different = new HashMap<>();
+            Map<Set<Long>, String> different = new HashMap<>();
             key.finallyOn.forEach((node, offsets) -> different.put(offsets, node));
             if (different.size() > 1) {
                 findings.add(
                         "replicas-differ",
                         "key " + name + " has not the same offsets at the end on " + different.values());
             }
+        }
+    }
+
+    private void findHole(String name, Key key, long undone) {
+        Long next = key.valueAt.higherKey(undone);
+        if (next != null && next <= key.lastBeforeRollback && key.isLeft(next)) {
+            findings.add("hole", "key " + name + " has lost offset " + undone + ", and kept " + next);
         }
     }
 }

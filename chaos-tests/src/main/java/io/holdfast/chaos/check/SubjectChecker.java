@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -56,7 +57,7 @@ public final class SubjectChecker implements Checker {
                                     value.get(1).asLong(),
                                     v -> new Message(value.get(0).asText()))
                             .published =
-                    event.type();
+                    event.outcome();
         } else if (event.f().equals("subject-probe") && event.type() == Type.FAIL) {
             findings.add("unknown-subscription", "node " + value.get(0) + " does not reach " + value.get(1));
         } else if (event.f().equals("subject-receive") && event.type() == Type.OK) {
@@ -81,6 +82,17 @@ public final class SubjectChecker implements Checker {
             if (before != null && before >= offset) {
                 findings.add("reordered", "offset " + offset + " after " + before + " in partition " + one.get(1));
             }
+        }
+    }
+
+    /** In a restored topic, the follower starts again. */
+    @Override
+    public void rollBack(Rollback rollback) {
+        if (rollback == Rollback.RESTORE) {
+            followedOffsets.clear();
+            messages.values().stream()
+                    .filter(message -> message.way.equals("follow"))
+                    .forEach(message -> message.received = 0);
         }
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,8 @@ public final class TableChecker implements Checker {
     private final Map<Long, Map<Long, Fate>> keys = new HashMap<>();
     /** The last acknowledged value of each key. */
     private final Map<Long, Long> newest = new HashMap<>();
+    /** The same without the puts that are at risk. */
+    private final Map<Long, Long> lasting = new HashMap<>();
     /** The values that each running scan must find, by process. */
     private final Map<Long, Map<Long, Long>> expected = new HashMap<>();
 
@@ -62,7 +65,12 @@ public final class TableChecker implements Checker {
     private void put(Event event, long key, long value) {
         switch (event.type()) {
             case INVOKE -> keys.computeIfAbsent(key, k -> new HashMap<>()).put(value, new Fate());
-            case OK -> newest.merge(key, value, Math::max);
+            case OK -> {
+                newest.merge(key, value, Math::max);
+                if (!event.isAtRisk()) {
+                    lasting.merge(key, value, Math::max);
+                }
+            }
             case FAIL -> keys.getOrDefault(key, Map.of()).getOrDefault(value, new Fate()).failed = true;
             case INFO -> {}
         }
@@ -92,6 +100,13 @@ public final class TableChecker implements Checker {
                 findings.add("lost", "key " + key + ", value " + value + ", there is " + there);
             }
         });
+    }
+
+    @Override
+    public void rollBack(Rollback rollback) {
+        newest.clear();
+        newest.putAll(lasting);
+        expected.clear();
     }
 
     @Override

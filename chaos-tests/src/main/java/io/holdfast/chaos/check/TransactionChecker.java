@@ -1,8 +1,11 @@
 package io.holdfast.chaos.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,11 +44,18 @@ public final class TransactionChecker implements Checker {
 
     private final Map<String, List<Long>> copies = new TreeMap<>();
 
+    /** The values of the transactions that the rollback may have undone. */
+    private final Set<Long> atRisk = new HashSet<>();
+
+    private boolean isRestored;
+
     private record Reader(long process, long key) {}
 
     private static final class Commit {
         final List<Long> values = new ArrayList<>();
         Type outcome = Type.INFO;
+        /** Whether it was acknowledged or read by an operation that was not at risk. */
+        boolean lasts;
     }
 
     @Override
@@ -83,7 +93,8 @@ public final class TransactionChecker implements Checker {
         } else {
             Commit commit = commitsByProcess.remove(event.process());
             if (commit != null) {
-                commit.outcome = event.type();
+                commit.outcome = event.outcome();
+                commit.lasts |= commit.outcome == Type.OK;
             }
         }
     }
@@ -102,8 +113,11 @@ public final class TransactionChecker implements Checker {
             long key = record.get(0).asLong();
             long offset = record.get(1).asLong();
             long value = record.get(2).asLong();
-            if (!commitsByValue.containsKey(value)) {
+            Commit commit = commitsByValue.get(value);
+            if (commit == null) {
                 findings.add("uncommitted-read", "value " + value + " in line " + event.index());
+            } else {
+                commit.lasts |= !event.isAtRisk();
             }
             Long before = logs.computeIfAbsent(key, first -> new TreeMap<>()).putIfAbsent(offset, value);
             if (before != null && before != value) {
@@ -121,7 +135,33 @@ public final class TransactionChecker implements Checker {
     }
 
     @Override
+    public void rollBack(Rollback rollback) {
+        commits.stream()
+                .filter(commit -> !commit.lasts && commit.outcome != Type.FAIL)
+                .forEach(commit -> atRisk.addAll(commit.values));
+        offsets.forEach(this::checkComplete);
+        if (rollback == Rollback.RESTORE) {
+            isRestored = true;
+            offsets.clear();
+            forgetReads(atRisk);
+        }
+    }
+
+    private void forgetReads(Set<Long> values) {
+        offsets.forEach((reader, got) -> {
+            Map<Long, Long> log = logs.getOrDefault(reader.key, new TreeMap<>());
+            got.removeIf(offset -> values.contains(log.get(offset)));
+        });
+        offsets.values().removeIf(List::isEmpty);
+        logs.values().forEach(log -> log.values().removeAll(values));
+        read.removeAll(values);
+    }
+
+    @Override
     public Verdict finish() {
+        Set<Long> undone = new HashSet<>(atRisk);
+        finals.values().forEach(undone::removeAll);
+        forgetReads(undone);
         commits.forEach(this::checkWhole);
         offsets.forEach(this::checkComplete);
         copies.forEach(this::checkCopies);
@@ -156,9 +196,11 @@ public final class TransactionChecker implements Checker {
     }
 
     private void checkCopies(String by, List<Long> values) {
-        Set<Long> copied = new HashSet<>();
+        Multiset<Long> copied = HashMultiset.create();
+        int copiesMax = isRestored ? 2 : 1;
         for (long value : values) {
-            if (!copied.add(value)) {
+            copied.add(value);
+            if (copied.count(value) > copiesMax) {
                 findings.add("duplicate-copy", "value " + value + " by " + by);
             } else if (!read.contains(value)) {
                 findings.add("phantom-copy", "value " + value + " by " + by);

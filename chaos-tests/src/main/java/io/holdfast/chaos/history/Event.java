@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the node that answered, if it matters
  * @param isFinal whether it belongs to the final reads, after all faults
  * @param start in the final reads, the first offset of a log that was trimmed
+ * @param isAtRisk whether it completes an operation that a {@link Rollback} may undo
  */
 public record Event(
         long index,
@@ -24,7 +25,8 @@ public record Event(
         long time,
         @Nullable String node,
         boolean isFinal,
-        long start) {
+        long start,
+        boolean isAtRisk) {
     /** Process number of faults. */
     public static final long NEMESIS = -1;
 
@@ -46,6 +48,11 @@ public record Event(
         static Type of(String text) {
             return valueOf(text.toUpperCase(Locale.ROOT));
         }
+    }
+
+    /** The type as it counts at the end of the history: a success that is at risk has an unknown result. */
+    public Type outcome() {
+        return type == Type.OK && isAtRisk ? Type.INFO : type;
     }
 
     /** Whether this event is a fault. */

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,11 @@ public final class History implements AutoCloseable {
     private final BufferedWriter out;
     private final JsonGenerator json;
     private final long began;
+    private final Set<Long> waiting = new HashSet<>();
+    /** Processes whose operation began before the rollback, and has not ended. */
+    private final Set<Long> waitingAtRollback = new HashSet<>();
+
+    private boolean expectsRollback;
     private long nextIndex;
     private long nextProcess;
     private boolean closed;
@@ -57,9 +64,15 @@ public final class History implements AutoCloseable {
         write(Type.INVOKE, process, f, value, more);
     }
 
-    /** Records the end of an operation. After {@link Type#INFO} the process must not be used again. */
-    public void complete(long process, Type type, String f, @Nullable Object value) {
+    /**
+     * Records the end of an operation. After {@link Type#INFO} the process must not be used again.
+     *
+     * @return whether its effect must last, because it is not at risk
+     */
+    public synchronized boolean complete(long process, Type type, String f, @Nullable Object value) {
+        boolean lasts = !isAtRisk(process);
         write(type, process, f, value, Map.of());
+        return lasts;
     }
 
     /** The same with further fields, such as {@code node} or {@code final}. */
@@ -70,6 +83,23 @@ public final class History implements AutoCloseable {
     /** Records a fault. */
     public void fault(String f, @Nullable Object value) {
         write(Type.INFO, Event.NEMESIS, f, value, Map.of());
+    }
+
+    /** Operations are at risk if they end after this call, and begin before {@link #rollBack}. */
+    public synchronized void expectRollback() {
+        expectsRollback = true;
+    }
+
+    /** Call it when the lost state gives no more answers, and the earlier state gives none yet. */
+    public synchronized void rollBack(Rollback rollback) {
+        expectsRollback = false;
+        waitingAtRollback.addAll(waiting);
+        fault(Rollback.FAULT, rollback);
+    }
+
+    /** Whether the operation of a process is at risk if it ends now. */
+    public synchronized boolean isAtRisk(long process) {
+        return expectsRollback || waitingAtRollback.contains(process);
     }
 
     private synchronized void write(Type type, long process, String f, @Nullable Object value, Map<String, ?> more) {
@@ -90,6 +120,12 @@ public final class History implements AutoCloseable {
             json.writeNumberField("time", System.nanoTime() - began);
             for (Map.Entry<String, ?> one : more.entrySet()) {
                 json.writeObjectField(one.getKey(), one.getValue());
+            }
+            if (type == Type.INVOKE) {
+                waiting.add(process);
+            } else if (waiting.remove(process) && isAtRisk(process)) {
+                waitingAtRollback.remove(process);
+                json.writeBooleanField("at-risk", true);
             }
             json.writeEndObject();
             json.writeRaw('\n');

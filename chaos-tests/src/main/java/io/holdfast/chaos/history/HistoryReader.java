@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.google.common.base.Enums;
 import io.holdfast.chaos.history.Event.Type;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -77,7 +78,8 @@ public final class HistoryReader {
                 json.get("time").asLong(),
                 json.has("node") ? json.get("node").asText() : null,
                 json.path("final").asBoolean(),
-                json.path("start").asLong());
+                json.path("start").asLong(),
+                json.path("at-risk").asBoolean());
         check(event);
         return event;
     }
@@ -92,6 +94,11 @@ public final class HistoryReader {
         lastTime = event.time();
         expectedIndex++;
         if (event.isNemesis()) {
+            if (event.f().equals(Rollback.FAULT)
+                    && !Enums.getIfPresent(Rollback.class, event.value().asText())
+                            .isPresent()) {
+                throw broken("has the rollback " + event.value());
+            }
             return;
         }
         if (event.type() == Type.INVOKE) {

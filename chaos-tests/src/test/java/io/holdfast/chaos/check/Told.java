@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +18,7 @@ final class Told {
     private final List<Event> events = new ArrayList<>();
     private long time;
     private long start;
+    private boolean isAtRisk;
 
     Told invoke(long process, String f, @Nullable Object value) {
         return add(Type.INVOKE, process, f, value, null);
@@ -44,6 +46,16 @@ final class Told {
         return add(Type.INVOKE, process, f, null, node).add(result, process, f, value, node);
     }
 
+    Told atRisk() {
+        isAtRisk = true;
+        return this;
+    }
+
+    Told rollBack(Rollback rollback) {
+        isAtRisk = false;
+        return info(Event.NEMESIS, Rollback.FAULT, rollback);
+    }
+
     Told after(long milliseconds) {
         time += milliseconds * MILLISECOND;
         return this;
@@ -52,7 +64,16 @@ final class Told {
     private Told add(Type type, long process, String f, @Nullable Object value, @Nullable String finallyOn) {
         time += MILLISECOND;
         events.add(new Event(
-                events.size(), type, process, f, JSON.valueToTree(value), time, finallyOn, finallyOn != null, start));
+                events.size(),
+                type,
+                process,
+                f,
+                JSON.valueToTree(value),
+                time,
+                finallyOn,
+                finallyOn != null,
+                start,
+                isAtRisk && type != Type.INVOKE));
         return this;
     }
 
@@ -101,7 +122,13 @@ final class Told {
     }
 
     Verdict verdict(Checker checker) {
-        events.forEach(checker::accept);
+        for (Event event : events) {
+            if (event.isNemesis()) {
+                checker.rollBack(Rollback.valueOf(event.value().asText()));
+            } else {
+                checker.accept(event);
+            }
+        }
         return checker.finish();
     }
 
