@@ -56,6 +56,20 @@ public final class NodeArchive {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
+    /** The command line of {@code holdfast} in a new JVM, without arguments. */
+    public static List<String> holdfast() {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dlogback.configurationFile=holdfast-logback.xml",
+                "-Dholdfast.log=ERROR",
+                "-cp",
+                jars(),
+                "io.holdfast.cli.Main");
+    }
+
     /** JVM options that use the archive. The first call creates it, which takes some seconds. */
     public static synchronized List<String> options() throws IOException {
         List<String> known = options;

@@ -11,6 +11,7 @@ import io.holdfast.client.NodeState;
 import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReplicaDescription;
+import io.holdfast.client.ReplicaRole;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.v1.GetRoutesRequest;
 import io.holdfast.v1.GetRoutesResponse;
@@ -90,6 +91,14 @@ final class ClusterView {
             return isWanted.test(leader[0]);
         });
         return leader[0];
+    }
+
+    void awaitLeaderOfAny(int node) {
+        await(
+                "node " + node + " to lead a partition",
+                LEADER_PATIENCE,
+                () -> client.cluster().describe(environment.address(node)).replicas().stream()
+                        .anyMatch(replica -> replica.role() == ReplicaRole.LEADER));
     }
 
     /** Fails if these nodes name different clusters. */

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * A running scenario: the operations that its script can use. Each fault is written to the histories and the report. It ends when the
@@ -39,6 +40,7 @@ public final class Run {
     private final List<Workload> workloads;
     private final Random random;
     private final FaultLog log;
+    private final Operator operator;
     private final Duration length;
     private long endNanos;
     private final Set<Integer> down = new TreeSet<>();
@@ -65,12 +67,14 @@ public final class Run {
             List<Workload> workloads,
             long seed,
             long beganNanos,
-            Duration length) {
+            Duration length,
+            Path folder) {
         this.environment = environment;
         this.cluster = new ClusterView(environment, client);
         this.workloads = workloads;
         this.random = new Random(seed);
         this.log = new FaultLog(workloads, beganNanos);
+        this.operator = new Operator(environment, log, folder);
         this.length = length;
     }
 
@@ -86,6 +90,19 @@ public final class Run {
 
     public Random random() {
         return random;
+    }
+
+    Operator operator() {
+        return operator;
+    }
+
+    /** Runs a step of all workloads at the same time. */
+    void forAllWorkloads(Consumer<Workload> step) {
+        List<String> problems = new ArrayList<>();
+        Runner.atOnce(workloads, step, problems);
+        if (!problems.isEmpty()) {
+            throw new IllegalStateException(String.join("; ", problems));
+        }
     }
 
     /** Whether the environment supports this kind of fault. */
@@ -125,6 +142,11 @@ public final class Run {
 
     public int metadataLeader() {
         return cluster.metadataLeader(this::isUp);
+    }
+
+    /** Waits until a node leads a partition. */
+    void awaitLeaderOfAny(int node) {
+        cluster.awaitLeaderOfAny(node);
     }
 
     private boolean isUp(int node) {
@@ -197,6 +219,12 @@ public final class Run {
         environment.start(node);
         down.remove(node);
         log.end(node, "down", "start");
+    }
+
+    /** Waits until a node stops by itself, as it must. */
+    void awaitExit(int node) {
+        ClusterView.await("node " + node + " to stop by itself", READY_PATIENCE, () -> !environment.isRunning(node));
+        down.add(node);
     }
 
     public void pause(int node) throws IOException {
@@ -314,9 +342,7 @@ public final class Run {
         toldToFail.add(node);
         environment.failSyncs(node);
         log.begin(node, "down", "fail-flushes");
-        ClusterView.await(
-                "node " + node + " to stop after a failed flush", READY_PATIENCE, () -> !environment.isRunning(node));
-        down.add(node);
+        awaitExit(node);
     }
 
     /** Leaves less free space than {@code storage.disk-free-min}. The node must continue to run. */

@@ -109,7 +109,7 @@ public final class Runner {
                 throw new IOException("the workloads could not be prepared: " + problems);
             }
             workloads.forEach(Workload::start);
-            Run run = new Run(environment, client, workloads, seed, began, length);
+            Run run = new Run(environment, client, workloads, seed, began, length, folder);
             boolean goesOn = attempt(problems, () -> {
                 run.awaitProgress(OPERATIONS_BEFORE);
                 run.begin();
@@ -117,7 +117,7 @@ public final class Runner {
             });
             problems.addAll(died(run));
             // After a failure, the checkers still check everything that can be read.
-            if (attempt(problems, run::mend) && goesOn) {
+            if (attempt(problems, run::mend) && goesOn && workloads.stream().noneMatch(Workload::isStopping)) {
                 attempt(problems, () -> run.awaitProgress(OPERATIONS_BEFORE));
                 atOnce(workloads, Workload::awaitEnough, problems);
             }
@@ -182,7 +182,7 @@ public final class Runner {
      * @param problems gets the reason of each failure
      * @return workloads whose step succeeded
      */
-    private static List<Workload> atOnce(List<Workload> workloads, Consumer<Workload> step, List<String> problems) {
+    static List<Workload> atOnce(List<Workload> workloads, Consumer<Workload> step, List<String> problems) {
         Map<Workload, CompletableFuture<Void>> steps = new LinkedHashMap<>();
         workloads.forEach(workload -> steps.put(
                 workload,

@@ -20,6 +20,7 @@ import io.holdfast.chaos.workload.PrintedWorkload;
 import io.holdfast.chaos.workload.PubSubWorkload;
 import io.holdfast.chaos.workload.QueueShape;
 import io.holdfast.chaos.workload.QueueWorkload;
+import io.holdfast.chaos.workload.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,10 @@ public final class Scenarios {
 
     private static final int SMALL_DISK_MEBIBYTES = 160;
 
+    private static final Workload.Maker[] ALL_PROTOCOLS = {
+        AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new
+    };
+
     private static final List<Scenario> ALL = List.of(
             Scenario.of("health", "no faults: shows what fails without them", run -> {
                 while (run.goesOn()) {
@@ -44,7 +49,7 @@ public final class Scenarios {
                             "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
                             ProcessScripts::kills,
                             PROCESSES)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new),
+                    .with(ALL_PROTOCOLS),
             Scenario.of(
                             "kill-holder",
                             "kill -9 of the node whose AMQP consumer holds a message; another consumer must get it at once",
@@ -97,7 +102,7 @@ public final class Scenarios {
                             "a node, a leader or the metadata leader is cut off from the others, but not from clients",
                             NetworkScripts::partitions,
                             LINKS)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new),
+                    .with(ALL_PROTOCOLS),
             Scenario.of(
                     "partition-one-way",
                     "a leader can send but not receive, or receive but not send",
@@ -131,7 +136,7 @@ public final class Scenarios {
                             "single nodes and all nodes lose power, and with it all data that was not flushed",
                             run -> PowerScripts.power(run, false),
                             POWER)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new),
+                    .with(ALL_PROTOCOLS),
             Scenario.of(
                             "partition-then-power",
                             "a leader or the metadata leader is cut off; then the same as power, with all nodes first",
@@ -271,6 +276,30 @@ public final class Scenarios {
                             SMALL_DISK)
                     .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 16MiB")
                     .with(MatrixWorkload::new),
+            Scenario.of(
+                            "backup-restore",
+                            "backups under load; then all disks are lost, and a new cluster gets the last backup",
+                            ProcedureScripts::backUpAndRestore,
+                            FILES)
+                    .with(ALL_PROTOCOLS),
+            Scenario.of(
+                            "replace-disks",
+                            "each node in turn gets an empty disk as soon as the one before is ready",
+                            ProcedureScripts::replaceDisks,
+                            FILES)
+                    .with(ALL_PROTOCOLS),
+            Scenario.of(
+                            "lost-majority",
+                            "two nodes are lost; the survivor is killed during its recovery, and an old node returns",
+                            run -> ProcedureScripts.loseMajority(run, false),
+                            FILES)
+                    .with(ALL_PROTOCOLS),
+            Scenario.of(
+                            "lost-majority-lag",
+                            "the same as lost-majority, but the survivor has missed the last writes",
+                            run -> ProcedureScripts.loseMajority(run, true),
+                            FILES)
+                    .with(ALL_PROTOCOLS),
             Scenario.of(
                             "mix",
                             "random kills, pauses, cuts, bad connections, losses of power and slow disks, several at a time",

@@ -187,9 +187,11 @@ public final class AmqpWorkload extends Workload {
                 process = history().newProcess();
                 throw e;
             }
-            history().complete(process, rollsBack ? Type.FAIL : Type.OK, "amqp-publish", asked);
+            boolean lasts = history().complete(process, rollsBack ? Type.FAIL : Type.OK, "amqp-publish", asked);
             if (!rollsBack) {
-                confirmed.addAll(values);
+                if (lasts) {
+                    confirmed.addAll(values);
+                }
                 succeeded(began);
             }
             pause(PAUSE_MS);

@@ -46,17 +46,8 @@ final class ConsumeProcess implements AutoCloseable {
     }
 
     private static ProcessBuilder builder(Path file, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dlogback.configurationFile=holdfast-logback.xml",
-                "-Dholdfast.log=ERROR",
-                "-cp",
-                NodeArchive.jars(),
-                "io.holdfast.cli.Main",
-                "consume"));
+        List<String> command = new ArrayList<>(NodeArchive.holdfast());
+        command.add("consume");
         command.addAll(arguments);
         return new ProcessBuilder(command)
                 .redirectInput(Path.of("/dev/null").toFile())

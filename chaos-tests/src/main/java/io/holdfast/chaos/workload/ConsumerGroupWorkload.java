@@ -77,7 +77,9 @@ public final class ConsumerGroupWorkload extends Workload {
             int partition = random.nextInt(PARTITIONS);
             byte[] bytes = Long.toString(value).getBytes(UTF_8);
             write(ProducerRecord.of(TOPIC, partition, null, bytes), "publish", value, at -> {
-                published.accumulateAndGet(partition, at.offset() + 1, Math::max);
+                if (!history().isAtRisk(process())) {
+                    published.accumulateAndGet(partition, at.offset() + 1, Math::max);
+                }
                 return List.of(partition, at.offset());
             });
             pause(PRODUCER_PAUSE_MS);

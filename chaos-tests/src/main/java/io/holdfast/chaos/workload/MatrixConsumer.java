@@ -1,8 +1,10 @@
 package io.holdfast.chaos.workload;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class MatrixConsumer implements Workload.Step {
     private final MatrixWorkload workload;
     private final boolean changes;
     private final IntFunction<MatrixDestination> destinations;
+    /** Taken during a step, and while the consumer is suspended. */
+    private final Semaphore turn = new Semaphore(1, true);
+
     private int generation;
     private Phase phase = Phase.CREATE;
 
@@ -54,9 +59,24 @@ final class MatrixConsumer implements Workload.Step {
         return workload.events().hasAll(name);
     }
 
+    /** Returns when the consumer is away. Any thread. */
+    void suspend() {
+        turn.acquireUninterruptibly();
+    }
+
+    void resume() {
+        turn.release();
+    }
+
     @Override
     public void take(Random random) {
-        workload.atAnyNode(name, random, node -> phase = advance(destinations.apply(generation), node, random));
+        if (Uninterruptibles.tryAcquireUninterruptibly(turn, MatrixWorkload.POLL)) {
+            try {
+                workload.atAnyNode(name, random, node -> phase = advance(destinations.apply(generation), node, random));
+            } finally {
+                turn.release();
+            }
+        }
     }
 
     private Phase advance(MatrixDestination destination, int node, Random random) throws Exception {

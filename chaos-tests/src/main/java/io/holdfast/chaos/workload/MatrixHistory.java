@@ -44,8 +44,9 @@ final class MatrixHistory {
     }
 
     synchronized void acknowledged(Publish publish) {
-        ledger.acknowledged(publish.value());
-        history.complete(publish.process(), Type.OK, "matrix-publish", publish.asked());
+        if (history.complete(publish.process(), Type.OK, "matrix-publish", publish.asked())) {
+            ledger.acknowledged(publish.value());
+        }
     }
 
     void inDoubt(Publish publish) {

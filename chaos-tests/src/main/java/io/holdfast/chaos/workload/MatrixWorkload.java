@@ -2,6 +2,7 @@ package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.check.MatrixLedger.Plan;
 import io.holdfast.chaos.environment.Environment;
+import io.holdfast.chaos.history.Rollback;
 import io.holdfast.client.TopicConfig;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -189,16 +191,30 @@ public final class MatrixWorkload extends Workload {
     }
 
     @Override
+    public void keepBacklog() {
+        forAllConsumers(MatrixConsumer::suspend);
+    }
+
+    @Override
+    public void rollBack(Rollback rollback) {
+        super.rollBack(rollback);
+        consumers.forEach(MatrixConsumer::resume);
+    }
+
+    @Override
     public void readAll() {
         consumeUntil(MatrixConsumer::hasAll);
     }
 
     private void consumeUntil(Predicate<MatrixConsumer> isDone) {
         Random random = new Random(0);
+        forAllConsumers(consumer -> repeatUntil(() -> isDone.test(consumer), () -> consumer.take(random)));
+    }
+
+    private void forAllConsumers(Consumer<MatrixConsumer> action) {
         consumers.stream()
                 .map(consumer -> CompletableFuture.runAsync(
-                        () -> repeatUntil(() -> isDone.test(consumer), () -> consumer.take(random)),
-                        task -> new Thread(task, "matrix-to-" + consumer.name).start()))
+                        () -> action.accept(consumer), task -> new Thread(task, "matrix-to-" + consumer.name).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
     }

@@ -107,8 +107,8 @@ final class MqttPublisher extends MqttClient {
             doubt(sent, "reason code " + Byte.toUnsignedInt(reply.reasonCode()));
             return;
         }
-        workload.history().complete(sent.process(), Type.OK, "mqtt-publish", asked(sent));
-        workload.acknowledged(sent.value(), sent.beganNanos());
+        workload.acknowledged(sent.process(), name, sent.value());
+        workload.succeeded(sent.beganNanos());
         if (type == MqttMessageType.PUBREC) {
             released.add(packetId);
             open.send(MqttMessageType.PUBREL, packetId);

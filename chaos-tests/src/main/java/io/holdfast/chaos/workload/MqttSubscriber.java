@@ -9,10 +9,10 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Subscribes once, and relies on its session after that. It vanishes now and then, before or after an acknowledgement. */
 final class MqttSubscriber extends MqttClient {
@@ -21,7 +21,7 @@ final class MqttSubscriber extends MqttClient {
 
     private final Subscription subscription;
     /** Packet ids of QoS 2 between PUBLISH and PUBREL. As the standard says, another PUBLISH with such an id is no new message. */
-    private final Set<Integer> unreleased = new HashSet<>();
+    private final Set<Integer> unreleased = ConcurrentHashMap.newKeySet();
 
     private boolean isSubscribed;
 
@@ -34,6 +34,11 @@ final class MqttSubscriber extends MqttClient {
     MqttSubscriber(MqttWorkload workload, String id, MqttVersion version, Subscription subscription) {
         super(workload, id, version);
         this.subscription = subscription;
+    }
+
+    /** After a rollback, the server cannot know which ids it has used. Any thread. */
+    void forgetPacketIds() {
+        unreleased.clear();
     }
 
     boolean isSubscribed() {

@@ -8,6 +8,7 @@ import static io.netty.handler.codec.mqtt.MqttVersion.MQTT_5;
 
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import io.holdfast.chaos.workload.MqttSubscriber.Subscription;
 import io.holdfast.client.TopicConfig;
 import io.netty.buffer.ByteBufUtil;
@@ -87,9 +88,10 @@ public final class MqttWorkload extends Workload {
         return nextValue.getAndIncrement();
     }
 
-    void acknowledged(long value, long beganNanos) {
-        acknowledged.add(value);
-        succeeded(beganNanos);
+    void acknowledged(long process, String name, long value) {
+        if (history().complete(process, Type.OK, "mqtt-publish", List.of(name, value))) {
+            acknowledged.add(value);
+        }
     }
 
     /** The connection ends without DISCONNECT, or with its node. So the CONNACK promises that the will is published. */
@@ -105,8 +107,7 @@ public final class MqttWorkload extends Workload {
         history().invoke(process, "mqtt-publish", List.of(name, value));
         try {
             MqttSocket socket = MqttClient.connectToAnyNode(this, request, random);
-            history().complete(process, Type.OK, "mqtt-publish", List.of(name, value));
-            acknowledged.add(value);
+            acknowledged(process, name, value);
             pause(random.nextInt(WILL_MS_MAX));
             socket.close();
         } catch (IOException e) {
@@ -142,6 +143,12 @@ public final class MqttWorkload extends Workload {
             history().complete(process, Type.FAIL, "mqtt-retained", List.of(name), error(e));
             return false;
         }
+    }
+
+    @Override
+    public void rollBack(Rollback rollback) {
+        super.rollBack(rollback);
+        subscribers.forEach(MqttSubscriber::forgetPacketIds);
     }
 
     @Override

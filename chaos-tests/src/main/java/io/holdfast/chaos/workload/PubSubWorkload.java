@@ -181,9 +181,10 @@ public final class PubSubWorkload extends Workload {
             long began = System.nanoTime();
             try {
                 publish(key, values, random).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-                history().complete(process, Type.OK, "pubsub-publish", asked);
-                for (String subscription : SUBSCRIPTIONS) {
-                    values.forEach(value -> confirmed.add(new Copy(subscription, value)));
+                if (history().complete(process, Type.OK, "pubsub-publish", asked)) {
+                    for (String subscription : SUBSCRIPTIONS) {
+                        values.forEach(value -> confirmed.add(new Copy(subscription, value)));
+                    }
                 }
                 succeeded(began);
             } catch (ExecutionException | CancellationException | TimeoutException e) {

@@ -148,8 +148,7 @@ public final class RegisterWorkload extends Workload {
                 return;
             }
             String key = group + "/" + partition;
-            var stub = ConsumerGroupServiceGrpc.newBlockingStub(nodes.any(random))
-                    .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            var stub = anyNode(random);
             if (random.nextInt(3) == 0) {
                 if (write(stub, key, group, partition) == Type.INFO) {
                     unknown(number);
@@ -223,9 +222,22 @@ public final class RegisterWorkload extends Workload {
         }
     }
 
-    /** Does nothing, because this workload needs no final reads. */
+    /** Reads each register once more. */
     @Override
-    public void readAll() {}
+    public void readAll() {
+        User last = new User();
+        Random random = new Random(0);
+        for (long number = 0; number <= operations.get() / OPERATIONS_PER_KEY; number++) {
+            String group = "group-" + number / PARTITIONS;
+            int partition = (int) (number % PARTITIONS);
+            last.read(anyNode(random), group + "/" + partition, group, partition);
+        }
+    }
+
+    private ConsumerGroupServiceGrpc.ConsumerGroupServiceBlockingStub anyNode(Random random) {
+        return ConsumerGroupServiceGrpc.newBlockingStub(nodes.any(random))
+                .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
 
     @Override
     public void close() throws IOException {

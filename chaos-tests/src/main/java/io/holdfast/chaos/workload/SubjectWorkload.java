@@ -8,6 +8,7 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Rollback;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.v1.Delivery;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,7 +59,10 @@ public final class SubjectWorkload extends Workload {
     private final Follower follower = new Follower();
     private final Worker worker = new Worker();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
-    private final Set<Long> received = ConcurrentHashMap.newKeySet();
+    /** By value, its way. */
+    private final Map<Long, String> received = new ConcurrentHashMap<>();
+
+    private boolean isRestored;
 
     public SubjectWorkload(Environment environment, Path folder, long beganNanos, long seed) throws IOException {
         super(TOPIC, environment, folder, beganNanos, seed);
@@ -94,7 +99,7 @@ public final class SubjectWorkload extends Workload {
             long process = history().newProcess();
             history().invoke(process, "subject-receive", null);
             history().complete(process, Type.OK, "subject-receive", List.of(way, messages));
-            messages.forEach(message -> received.add(message.get(0)));
+            messages.forEach(message -> received.put(message.get(0), way));
         }
     }
 
@@ -120,9 +125,11 @@ public final class SubjectWorkload extends Workload {
         } catch (StatusRuntimeException e) {
             outcome = outcome(GrpcErrors.of(e));
         }
-        history().complete(process, outcome, "subject-publish", List.of(way, value));
+        boolean lasts = history().complete(process, outcome, "subject-publish", List.of(way, value));
         if (outcome == Type.OK && !isLive) {
-            acknowledged.add(value);
+            if (lasts) {
+                acknowledged.add(value);
+            }
             succeeded(began);
         }
         pause(PAUSE_MS);
@@ -199,10 +206,21 @@ public final class SubjectWorkload extends Workload {
     }
 
     @Override
+    public void rollBack(Rollback rollback) {
+        super.rollBack(rollback);
+        isRestored = rollback == Rollback.RESTORE;
+    }
+
+    @Override
     public void readAll() {
         long deadline = System.nanoTime() + FINAL_PATIENCE.toNanos();
         Random random = new Random(0);
-        while (!received.containsAll(acknowledged) && System.nanoTime() - deadline < 0) {
+        if (isRestored) { // positions and subscriptions have ended with the old cluster
+            follower.position = "";
+            received.values().removeIf("follow"::equals);
+            live.change(random);
+        }
+        while (!received.keySet().containsAll(acknowledged) && System.nanoTime() - deadline < 0) {
             follower.take(random);
             worker.take(random);
         }

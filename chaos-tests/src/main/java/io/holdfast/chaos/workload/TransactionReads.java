@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +148,7 @@ final class TransactionReads {
     void readCopies(String topic, int expected, Runnable copyMore) {
         await(() -> {
             copyMore.run();
-            return values(topic).size() >= expected;
+            return Set.copyOf(values(topic)).size() >= expected;
         });
         copyMore.run();
         await(this::isIdle);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.History;
+import io.holdfast.chaos.history.Rollback;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -134,6 +135,14 @@ public abstract class Workload implements AutoCloseable {
     /** Called after the last fault. Returns when the clients have done enough for their checker. */
     public void awaitEnough() {}
 
+    /** Lets messages wait in the cluster until {@link #rollBack}, if the workload can. */
+    public void keepBacklog() {}
+
+    /** Called while no node runs, if the cluster will continue from an earlier state. */
+    public void rollBack(Rollback rollback) {
+        history.rollBack(rollback);
+    }
+
     /** Reads the final state after the clients have stopped. All faults are removed and all nodes are up. */
     public abstract void readAll();
 
@@ -222,7 +231,7 @@ public abstract class Workload implements AutoCloseable {
     }
 
     /** Whether the clients should end. */
-    final boolean isStopping() {
+    public final boolean isStopping() {
         return stopping;
     }
 
