@@ -64,8 +64,12 @@ public final class EmbeddedCluster extends RunningCluster {
             for (CompletableFuture<Node> node : starting) {
                 cluster.nodes.add(node.join());
             }
+            TestCluster.await(
+                    "all nodes to be ready",
+                    PATIENCE,
+                    () -> cluster.nodes.stream().allMatch(Node::isReady));
             return cluster;
-        } catch (CompletionException e) {
+        } catch (CompletionException | AssertionError e) {
             cluster.close();
             throw e;
         }

@@ -92,14 +92,22 @@ public final class TestCluster extends RunningCluster {
         cluster.introduce(nodeId);
     }
 
-    /** Starts all nodes that do not run, and waits until all nodes are ready. */
+    /** Starts all nodes that do not run, and waits until all nodes serve. They may still catch up. */
     public void startAll() throws IOException {
-        cluster.start(PATIENCE);
+        for (LocalNode node : cluster.nodes()) {
+            if (!node.isRunning()) {
+                node.start();
+            }
+        }
+        for (LocalNode node : cluster.nodes()) {
+            node.awaitServing(PATIENCE);
+        }
     }
 
+    /** Starts a node, and waits until it serves. It may still catch up, or lack a majority. */
     public void restart(int nodeId) throws IOException {
         cluster.node(nodeId).start();
-        cluster.node(nodeId).awaitReady(PATIENCE);
+        cluster.node(nodeId).awaitServing(PATIENCE);
     }
 
     @Override

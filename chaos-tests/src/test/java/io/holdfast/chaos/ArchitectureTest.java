@@ -339,6 +339,7 @@ class ArchitectureTest {
                 "server",
                 "message",
                 "request",
+                "health",
                 "placement",
                 "replica",
                 "metadata",

@@ -3,6 +3,7 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Futures;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
@@ -122,13 +123,17 @@ class KafkaAdminIT extends KafkaCluster {
         assertThat(found.authorizedOperations().get()).isNotEmpty();
         client.topics().create("measured", 2, 3);
         send("measured", 100);
-        assertThat(admin.describeTopics(List.of("measured"))
-                        .allTopicNames()
-                        .get()
+        TestCluster.await(
+                "all replicas to be in sync",
+                TestCluster.PATIENCE,
+                () -> Futures.getUnchecked(
+                                admin.describeTopics(List.of("measured")).allTopicNames())
                         .get("measured")
-                        .partitions())
-                .hasSize(2)
-                .allSatisfy(partition -> assertThat(partition.isr()).hasSize(3));
+                        .partitions()
+                        .stream()
+                        .map(partition -> partition.isr().size())
+                        .toList()
+                        .equals(List.of(3, 3)));
         assertThat(admin.describeLogDirs(List.of(1, 2, 3))
                         .allDescriptions()
                         .get()

@@ -3,11 +3,13 @@ package io.holdfast.node;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.LeadershipTransfer.LocalGroup;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.health.HealthWatch;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataLoad;
 import io.holdfast.node.metadata.NodeRegistration;
 import io.holdfast.node.replica.PeerWatch;
+import io.holdfast.node.server.ApiServer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,7 +49,7 @@ public final class Node implements Closeable {
     }
 
     /**
-     * Starts a node, and returns when it is ready. Blocks until the cluster is found or formed.
+     * Starts a node, and returns when it serves. Blocks until the cluster is found or formed. The node is ready later if it must catch up.
      *
      * @param version shown to other nodes and operators
      * @param onFatal is called when the process must stop at once; possibly several times, on any thread
@@ -124,10 +126,20 @@ public final class Node implements Closeable {
                         base.threads.timer,
                         () -> onFatal.accept(NodeRegistration.REMOVED)));
         announcements.cancel(false); // the peer watch greets all nodes from now on
-        base.server.setServing(true);
+        HealthWatch health = steps.started(
+                "health watch",
+                new HealthWatch(
+                        state,
+                        groups.metadata,
+                        base.channels,
+                        base.threads.health,
+                        why -> setNotReady(base.server, why)));
+        health.start();
+        base.server.started();
         drain = () -> {
+            health.close();
+            setNotReady(base.server, "the node is stopping");
             services.drain();
-            base.server.setServing(false);
             List<LocalGroup> all = new ArrayList<>();
             state.replicas()
                     .values()
@@ -138,8 +150,13 @@ public final class Node implements Closeable {
 
         notReady = "opening the partitions that were active before";
         groups.opened.join();
-        notReady = "";
+        health.replicasOpened();
         LOG.info("node {} serves on {}", config.nodeId(), config.apiAddress());
+    }
+
+    private void setNotReady(ApiServer server, String why) {
+        server.setReady(why.isEmpty());
+        notReady = why;
     }
 
     /**
@@ -169,6 +186,11 @@ public final class Node implements Closeable {
         }
     }
 
+    /** Whether the node has caught up, as {@code /health/ready} says. */
+    public boolean isReady() {
+        return notReady.isEmpty();
+    }
+
     /** The address of the API. */
     public String address() {
         return config.apiAddress();
@@ -176,7 +198,6 @@ public final class Node implements Closeable {
 
     @Override
     public void close() {
-        notReady = "the node is stopping";
         drain.run();
         steps.stopAll();
         LOG.info("node {} has stopped", config.nodeId());

@@ -4,7 +4,10 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.partition.PartitionHost;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.GroupHealth;
 import io.holdfast.node.server.ApiServer;
 
 /** Registers the metrics that are measured when they are read. */
@@ -41,6 +44,23 @@ final class NodeGauges {
         registry.register("holdfast.disk.bytes", (Gauge<Long>) disk::totalBytes);
         registry.register("holdfast.disk.free.bytes", (Gauge<Long>) disk::freeBytes);
         registry.register("holdfast.connections", (Gauge<Integer>) server::connections);
+        registerHealth(registry, state.health(), state.nodeId());
+    }
+
+    private static void registerHealth(MetricRegistry registry, ClusterHealth health, int node) {
+        registry.register("holdfast.ready", (Gauge<Integer>)
+                () -> health.report(node).getNotReady().isEmpty() ? 1 : 0);
+        registry.register("holdfast.replicas.out.of.sync", (Gauge<Integer>)
+                () -> health.report(node).getReplicasCount());
+        registry.register("holdfast.metadata.available", (Gauge<Integer>)
+                () -> health.of(GroupId.METADATA).isAvailable() ? 1 : 0);
+        registry.register("holdfast.partitions.unavailable", (Gauge<Long>) () -> health.impaired().values().stream()
+                .filter(group -> !group.isAvailable())
+                .count());
+        registry.register(
+                "holdfast.partitions.under.replicated", (Gauge<Long>) () -> health.impaired().values().stream()
+                        .filter(GroupHealth::isAvailable)
+                        .count());
     }
 
     /** The offsets that an open transaction keeps from readers. */

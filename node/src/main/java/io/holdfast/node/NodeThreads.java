@@ -34,6 +34,7 @@ final class NodeThreads implements AutoCloseable {
 
     final ScheduledExecutorService timer = timer("timer");
     final ScheduledExecutorService reconciler = timer("reconciler");
+    final ScheduledExecutorService health = timer("health");
 
     private static ExecutorService pool(String name, int threads) {
         return ThreadPools.upTo(threads, factory(name));
@@ -57,6 +58,7 @@ final class NodeThreads implements AutoCloseable {
 
     @Override
     public void close() {
+        health.shutdownNow();
         reconciler.shutdownNow();
         timer.shutdownNow();
         requests.shutdownNow();

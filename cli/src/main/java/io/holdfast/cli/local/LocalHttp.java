@@ -2,8 +2,10 @@ package io.holdfast.cli.local;
 
 import io.holdfast.pem.PemFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -20,8 +22,12 @@ final class LocalHttp {
 
     private LocalHttp() {}
 
-    /** @param authority certificate that signs those of the nodes; null if HTTP is not encrypted */
-    static boolean isReady(LocalPorts node, @Nullable Path authority) {
+    /**
+     * Why the node is not ready; empty if it is.
+     *
+     * @param authority certificate that signs those of the nodes; null if HTTP is not encrypted
+     */
+    static String whyNotReady(LocalPorts node, @Nullable Path authority) {
         try {
             String scheme = authority == null ? "http" : "https";
             HttpURLConnection http =
@@ -33,9 +39,16 @@ final class LocalHttp {
             }
             http.setConnectTimeout(TIMEOUT_MS);
             http.setReadTimeout(TIMEOUT_MS);
-            return http.getResponseCode() == HttpURLConnection.HTTP_OK;
+            if (http.getResponseCode() == HttpURLConnection.HTTP_OK) {
+                return "";
+            }
+            try (InputStream body = http.getErrorStream()) {
+                return body == null
+                        ? "status " + http.getResponseCode()
+                        : new String(body.readAllBytes(), StandardCharsets.UTF_8).strip();
+            }
         } catch (IOException | GeneralSecurityException e) {
-            return false;
+            return "it does not answer";
         }
     }
 

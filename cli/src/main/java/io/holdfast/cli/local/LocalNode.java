@@ -3,6 +3,7 @@ package io.holdfast.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.health.Readiness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,17 +257,32 @@ public final class LocalNode {
 
     /** Whether the node reports that it is ready. */
     public boolean isReady() {
-        return LocalHttp.isReady(ports, security.encryptsHttp() ? security.authority() : null);
+        return whyNotReady().isEmpty();
+    }
+
+    /** Empty if the node is ready. */
+    public String whyNotReady() {
+        return LocalHttp.whyNotReady(ports, security.encryptsHttp() ? security.authority() : null);
     }
 
     /** Waits until the node is ready. If it dies or takes too long, fails with the end of its log. */
     public void awaitReady(Duration patience) throws IOException {
+        await(String::isEmpty, patience);
+    }
+
+    /** Like {@link #awaitReady}, but the node need not have caught up, or have found a majority. */
+    public void awaitServing(Duration patience) throws IOException {
+        await(why -> why.isEmpty() || why.startsWith(Readiness.CATCHING_UP), patience);
+    }
+
+    private void await(Predicate<String> isEnough, Duration patience) throws IOException {
         long deadline = System.nanoTime() + patience.toNanos();
-        while (!isReady()) {
+        for (String why = whyNotReady(); !isEnough.test(why); why = whyNotReady()) {
             boolean dead = !isRunning();
             if (dead || System.nanoTime() > deadline) {
-                throw new StartFailure("node " + id + (dead ? " has died" : " is not ready after " + patience)
-                        + "; its log " + logFile() + " ends with:\n" + logTail());
+                throw new StartFailure(
+                        "node " + id + (dead ? " has died" : " is not ready after " + patience + " (" + why + ")")
+                                + "; its log " + logFile() + " ends with:\n" + logTail());
             }
             try {
                 Thread.sleep(100);

@@ -5,36 +5,39 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.HelloRequest;
+import io.holdfast.internal.v1.DrainingGroupRow;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NodeRow;
-import io.holdfast.internal.v1.NodeServiceGrpc;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.metadata.GroupHealth;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.Headers;
 import io.holdfast.v1.DescribeClusterRequest;
 import io.holdfast.v1.DescribeClusterResponse;
+import io.holdfast.v1.DrainingGroup;
 import io.holdfast.v1.NodeFacts;
 import io.holdfast.v1.NodeStatus;
 import io.holdfast.v1.ReplicaRole;
 import io.holdfast.v1.ReplicaStatus;
+import io.holdfast.v1.ReplicationStatus;
 import io.holdfast.v1.TopicPartition;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Describes the cluster as this node sees it: the nodes, and the replicas of this node. Any thread. */
 final class ClusterReport {
     private static final long PING_MS = 700;
+    private static final int DRAINING_MAX = 100;
 
     private final ClusterState state;
     private final MetadataReplica metadata;
@@ -68,7 +71,7 @@ final class ClusterReport {
                     .setFacts(facts())
                     .setFeatureLevel(state.image().clusterNodes().featureLevel());
             nodes.forEach(node -> response.addNodes(node.join()));
-            PartitionCounts.add(response, state.image().topics().values());
+            addHealth(response, request.getHealth());
             for (TopicRow topic : state.image().topics().values()) {
                 if (request.getReplicas() && (only.isEmpty() || only.contains(topic.getName()))) {
                     addReplicas(response, topic, maySee);
@@ -76,6 +79,39 @@ final class ClusterReport {
             }
             return response.build();
         });
+    }
+
+    private void addHealth(DescribeClusterResponse.Builder response, boolean inDetail) {
+        MetadataImage image = state.image();
+        Map<TopicPartition, GroupHealth> impaired = state.health().impaired();
+        PartitionCounts.add(response, image.topics().values(), impaired);
+        response.setMetadata(toApi(state.health().of(GroupId.METADATA)));
+        if (inDetail) {
+            impaired.forEach(
+                    (partition, health) -> response.addImpaired(toApi(health).setPartition(partition)));
+            image.draining().all().stream()
+                    .sorted(Comparator.comparingLong(DrainingGroupRow::getDeletedMs))
+                    .limit(DRAINING_MAX)
+                    .forEach(row -> response.addDrainingGroups(toApi(row, image)));
+        }
+    }
+
+    private static ReplicationStatus.Builder toApi(GroupHealth health) {
+        ReplicationStatus.Builder status = ReplicationStatus.newBuilder().setCondition(health.condition());
+        health.replicas()
+                .forEach((node, replica) ->
+                        status.addReplicasBuilder().setNodeId(node).setState(replica));
+        return status;
+    }
+
+    private static DrainingGroup toApi(DrainingGroupRow row, MetadataImage image) {
+        GroupRow group = row.getGroup();
+        TopicRow topic = image.topic(group.getTopicId());
+        return DrainingGroup.newBuilder()
+                .setName(row.hasQueue() ? row.getQueue().getName() : group.getTopic() + "/" + group.getName())
+                .setTopic(topic == null ? group.getTopic() : topic.getName())
+                .setDeleted(Timestamps.fromMillis(row.getDeletedMs()))
+                .build();
     }
 
     private NodeFacts facts() {
@@ -132,14 +168,13 @@ final class ClusterReport {
     }
 
     private CompletableFuture<NodeStatus> reachable(NodeRow node, NodeStatus.Builder status) {
-        if (node.getNodeId() == state.nodeId()) {
-            return CompletableFuture.completedFuture(status.setReachable(true).build());
-        }
-        return GrpcFutures.future(NodeServiceGrpc.newFutureStub(channels.to(node.getNodeAddress()))
-                        .withDeadlineAfter(PING_MS, TimeUnit.MILLISECONDS)
-                        .hello(HelloRequest.getDefaultInstance()))
-                .handle((answer, failure) ->
-                        status.setReachable(failure == null).build());
+        CompletableFuture<Boolean> answers = node.getNodeId() == state.nodeId()
+                ? CompletableFuture.completedFuture(true)
+                : state.health().refresh(node, channels, PING_MS);
+        return answers.thenApply(isReachable -> status.setReachable(isReachable)
+                .setNotReady(
+                        isReachable ? state.health().report(node.getNodeId()).getNotReady() : "")
+                .build());
     }
 
     private void addReplicas(DescribeClusterResponse.Builder response, TopicRow topic, Predicate<String> maySee) {

@@ -60,6 +60,11 @@ public final class TopicView {
         return IntStream.range(0, partitionCount()).mapToObj(this::partition).toList();
     }
 
+    /** The nodes whose replicas of a partition are up and have caught up. */
+    public List<Integer> inSync(int partition) {
+        return state.health().of(MetadataImage.group(row, partition)).inSync();
+    }
+
     private PartitionView partition(int partition) {
         PartitionAssignment assignment = row.getAssignments(partition);
         List<Integer> replicas = assignment.getReplicaNodesList();

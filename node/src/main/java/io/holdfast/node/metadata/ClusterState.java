@@ -49,6 +49,7 @@ public final class ClusterState {
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
     private final DamagedReplicas damaged;
     private final NodeProcesses processes;
+    private final ClusterHealth health = new ClusterHealth(this);
     private final MetadataLeases leases = new MetadataLeases(System::nanoTime);
     private final Map<Integer, Map<String, String>> gatewayAddresses = new ConcurrentHashMap<>();
 
@@ -206,6 +207,10 @@ public final class ClusterState {
         leaders.remove(group);
         damaged.remove(group);
         changed();
+    }
+
+    public ClusterHealth health() {
+        return health;
     }
 
     public DamagedReplicas damaged() {

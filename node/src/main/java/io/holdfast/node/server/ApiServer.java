@@ -60,7 +60,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
         clientCalls = new GrpcCalls(false, executor);
         nodeCalls = new GrpcCalls(true, executor);
         bundles = new BundleService(executor);
-        setServing(false);
+        setReady(false);
         GrpcPort opened = null;
         try {
             opened = new GrpcPort(
@@ -129,7 +129,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
         bundles.add(service, fields::wrong);
         String name = service.descriptor().getName();
         names.add(name);
-        health.setStatus(name, ServingStatus.SERVING);
+        health.setStatus(name, ServingStatus.NOT_SERVING);
     }
 
     /**
@@ -151,15 +151,17 @@ public final class ApiServer implements ApiRegistry, Closeable {
         nodes.addOnEventLoops(ServerInterceptors.intercept(service, cluster));
     }
 
-    /** Sets the status that grpc.health.v1 reports. All services must have been added before the first call. */
-    public void setServing(boolean serving) {
-        ServingStatus status = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+    /** Called when all services have been added. */
+    public void started() {
+        clients.started();
+        nodes.started();
+    }
+
+    /** Sets the status that grpc.health.v1 reports. The services answer with either status. */
+    public void setReady(boolean isReady) {
+        ServingStatus status = isReady ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         health.setStatus("", status);
         names.forEach(name -> health.setStatus(name, status));
-        if (serving) {
-            clients.started();
-            nodes.started();
-        }
     }
 
     /** Number of client connections. */

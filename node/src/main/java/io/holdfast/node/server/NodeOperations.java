@@ -40,6 +40,7 @@ import io.holdfast.internal.v1.StandForElectionRequest;
 import io.holdfast.internal.v1.StandForElectionResponse;
 import io.holdfast.internal.v1.SubmitMetadataRequest;
 import io.holdfast.internal.v1.SubmitMetadataResponse;
+import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
@@ -139,6 +140,10 @@ public final class NodeOperations {
                 }
             });
             response.setRemoved(known.image().clusterNodes().isRemoved(request.getNode()));
+        }
+        if (request.getWantsHealth()) {
+            response.setHealth(
+                    known == null ? ClusterHealth.NOT_EXAMINED : known.health().report(self.getNodeId()));
         }
         if (cluster != null && replica != null) {
             response.setFormation(cluster).setMetadataLeaderNode(replica.leaderNode());

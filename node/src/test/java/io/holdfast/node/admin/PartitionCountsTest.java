@@ -2,14 +2,17 @@ package io.holdfast.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.metadata.GroupHealth;
 import io.holdfast.v1.DescribeClusterResponse;
-import io.holdfast.v1.Node;
-import io.holdfast.v1.NodeStatus;
+import io.holdfast.v1.ReplicaState;
 import io.holdfast.v1.TopicPartition;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PartitionCountsTest {
@@ -23,12 +26,23 @@ class PartitionCountsTest {
     /** A cluster of four nodes, of which only the first two answer. */
     private static DescribeClusterResponse count(TopicRow... topics) {
         DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder();
-        for (int node = 1; node <= 4; node++) {
-            response.addNodes(NodeStatus.newBuilder()
-                    .setNode(Node.newBuilder().setNodeId(node))
-                    .setReachable(node <= 2));
+        Map<TopicPartition, GroupHealth> impaired = new LinkedHashMap<>();
+        for (TopicRow topic : topics) {
+            for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+                Map<Integer, ReplicaState> replicas = Maps.toMap(
+                        topic.getAssignments(p).getReplicaNodesList(),
+                        node -> node <= 2 ? ReplicaState.REPLICA_STATE_IN_SYNC : ReplicaState.REPLICA_STATE_DOWN);
+                if (replicas.containsValue(ReplicaState.REPLICA_STATE_DOWN)) {
+                    impaired.put(
+                            TopicPartition.newBuilder()
+                                    .setTopic(topic.getName())
+                                    .setPartition(p)
+                                    .build(),
+                            new GroupHealth(replicas, replicas.keySet(), replicas.size()));
+                }
+            }
         }
-        PartitionCounts.add(response, List.of(topics));
+        PartitionCounts.add(response, List.of(topics), impaired);
         return response.build();
     }
 
@@ -48,13 +62,13 @@ class PartitionCountsTest {
     }
 
     @Test
-    void shouldLeaveOutTopicsOfTheClusterItself() {
+    void shouldCountTopicsOfTheClusterItselfOnlyIfTheyAreImpaired() {
         DescribeClusterResponse cluster = count(
                 topic("orders", List.of(List.of(1))), topic("__consumer-groups", List.of(List.of(3), List.of(4))));
 
         assertThat(cluster.getTopics()).isEqualTo(1);
         assertThat(cluster.getPartitions()).isEqualTo(1);
-        assertThat(cluster.getUnavailable().getCount()).isZero();
+        assertThat(cluster.getUnavailable().getCount()).isEqualTo(2);
     }
 
     @Test

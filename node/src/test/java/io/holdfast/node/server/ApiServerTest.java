@@ -109,7 +109,7 @@ class ApiServerTest {
                         .submitMetadata(SubmitMetadataRequest.getDefaultInstance()))
                 .isInstanceOf(StatusRuntimeException.class);
         server.addInternal(empty(QueueNodeServiceGrpc.getServiceDescriptor()));
-        server.setServing(true);
+        server.started();
         assertThatThrownBy(() -> NodeServiceGrpc.newBlockingStub(clients)
                         .withDeadlineAfter(30, TimeUnit.SECONDS)
                         .submitMetadata(SubmitMetadataRequest.getDefaultInstance()))

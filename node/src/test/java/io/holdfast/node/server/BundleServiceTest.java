@@ -80,7 +80,7 @@ class BundleServiceTest {
                     return one.answer;
                 })
                 .build());
-        server.setServing(true);
+        server.started();
         channels = new NodeChannels(null, () -> "ours");
         calls = to(config.nodePort());
     }

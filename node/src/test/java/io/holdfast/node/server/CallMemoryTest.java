@@ -64,7 +64,7 @@ class CallMemoryTest {
                     return response;
                 })
                 .build());
-        server.setServing(true);
+        server.started();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", config.apiPort())
                 .usePlaintext()
                 .build();

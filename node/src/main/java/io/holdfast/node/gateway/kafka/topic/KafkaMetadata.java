@@ -215,6 +215,7 @@ public final class KafkaMetadata {
                 new MetadataResponseTopic().setName(topic.name()).setTopicId(ids.of(topic));
         for (PartitionView partition : topic.partitions()) {
             int leader = partition.leader();
+            List<Integer> inSync = topic.inSync(response.partitions().size());
             response.partitions()
                     .add(new MetadataResponsePartition()
                             .setPartitionIndex(response.partitions().size())
@@ -224,7 +225,7 @@ public final class KafkaMetadata {
                             .setReplicaNodes(partition.replicas())
                             .setOfflineReplicas(partition.down())
                             .setIsrNodes(partition.replicas().stream()
-                                    .filter(one -> !partition.down().contains(one))
+                                    .filter(inSync::contains)
                                     .toList()));
         }
         return response;
