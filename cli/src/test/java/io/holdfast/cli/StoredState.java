@@ -85,6 +85,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         client.security().grant(List.of(PERMISSION));
         if (level >= 3) {
             new StoredKafkaReaders(client, kafka).write();
+            new StoredRestore(client).write();
         }
         if (level >= 2) {
             writeLevel2();
@@ -192,6 +193,9 @@ record StoredState(int level, HoldfastClient client, String kafka) {
                 .map(partition -> partition.committed())
                 .containsExactly(7L);
         assertReminder();
+        if (level >= 3) {
+            new StoredRestore(client).assertKept();
+        }
         if (level >= 2) {
             assertThat(client.topics().get("clicks").config()).isEqualTo(OF_CLICKS);
             assertThat(values(client, "clicks")).containsExactly("click");

@@ -21,6 +21,7 @@ import io.holdfast.v1.ExportedSession;
 import io.holdfast.v1.ListRetainedRequest;
 import io.holdfast.v1.ListRetainedResponse;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PlacedBatch;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.QueueGroupServiceGrpc;
@@ -136,6 +137,28 @@ public final class BackupAdmin {
                 .setAppendTimeMs(appendTimeMs);
         batches.forEach(batch -> request.addBatches(UnsafeByteOperations.unsafeWrap(batch)));
         return restore(partition, request.build(), firstOffset + records);
+    }
+
+    /**
+     * Appends batches, each at its own offset and with its own append time.
+     *
+     * @param from where the partition ends, or where it starts if it never had a record
+     * @param batches 1 to 8,192, in order. Several may have 4 MiB together. At most 65,535 offsets are left out before each
+     * @return offset after the last record
+     * @throws HoldfastException EXPECTED_OFFSET_MISMATCH if the partition ends at another offset; INVALID_REQUEST below feature level 3
+     */
+    public long restore(TopicPartition partition, long from, List<RestoredBatch> batches) {
+        RestoreBatchesRequest.Builder request = RestoreBatchesRequest.newBuilder()
+                .setPartition(CommonMessages.toProto(partition))
+                .setFirstOffset(from);
+        for (RestoredBatch batch : batches) {
+            request.addPlacedBatches(PlacedBatch.newBuilder()
+                    .setFirstOffset(batch.firstOffset())
+                    .setAppendTimeMs(batch.appendTimeMs())
+                    .setBatch(UnsafeByteOperations.unsafeWrap(batch.bytes())));
+        }
+        return restore(
+                partition, request.build(), batches.get(batches.size() - 1).endOffset());
     }
 
     /**

@@ -7,7 +7,6 @@ import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitCommand;
 import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.v1.ErrorReason;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +82,7 @@ public final class LogCommands {
             @Nullable Long skipFrom,
             long firstOffset,
             long appendMs,
-            List<ByteBuffer> batches,
+            List<RestoredBatches.Placed> batches,
             boolean indexesTimestamps) {
         return replica.activate()
                 .thenCompose(ok -> replica.writes()

@@ -207,6 +207,7 @@ final class PartitionState {
         }
         List<AcceptedBatch> accepted = new ArrayList<>();
         long offset = log.nextOffset();
+        long entryMs = nowMs;
         int position = 0;
         for (BatchHeader batch : append.getBatchesList()) {
             BatchHeader whole = batch.getScheduled().getInPayload()
@@ -214,9 +215,12 @@ final class PartitionState {
                     : batch;
             BatchReply result = admission.admit(whole, offset, nowMs);
             if (result.getResult() == BatchResult.BATCH_RESULT_APPENDED) {
+                offset += batch.getGapBefore();
+                nowMs = Math.max(nowMs, batch.getAppendMs());
                 int skip = result.getAlreadyStored();
                 int count = batch.getRecordCount() - skip;
-                accepted.add(new AcceptedBatch(position, batch.getSize(), count, skip, batch.getCrc()));
+                accepted.add(new AcceptedBatch(
+                        position, batch.getSize(), count, skip, batch.getCrc(), batch.getGapBefore(), nowMs - entryMs));
                 for (ReplicatedTable table : inOrder) {
                     table.batchAppended(batch, offset, count);
                 }
@@ -227,7 +231,7 @@ final class PartitionState {
         }
         admission.flush(nowMs);
         if (position > 0) {
-            log.apply(id, nowMs, accepted);
+            log.apply(id, entryMs, accepted);
         }
     }
 

@@ -16,27 +16,38 @@ import org.jspecify.annotations.Nullable;
 public final class RestoredBatches {
     private RestoredBatches() {}
 
+    /**
+     * A gap, or a later time than that of the entry, needs feature level 3.
+     *
+     * @param gapBefore number of offsets before the batch that get no records
+     */
+    public record Placed(ByteBuffer bytes, int gapBefore, long appendMs) {}
+
     /** @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed */
     public static NewEntry entry(
             EntryEncoder encoder,
             @Nullable Long skipFrom,
             long firstOffset,
             long appendMs,
-            List<ByteBuffer> batches,
+            List<Placed> batches,
             boolean indexesTimestamps) {
         AppendCommand.Builder append = AppendCommand.newBuilder().setBeginOffset(firstOffset);
         if (skipFrom != null) {
             append.setSkipFrom(skipFrom);
         }
         ByteBuffer payload = ByteBuffer.allocate(
-                batches.stream().mapToInt(ByteBuffer::remaining).sum());
+                batches.stream().mapToInt(one -> one.bytes.remaining()).sum());
         long offset = firstOffset;
-        for (ByteBuffer batch : batches) {
-            Terms terms = indexesTimestamps ? Terms.NONE.withTimestampOf(new RecordBatch(batch)) : Terms.NONE;
-            append.addBatches(new BatchAppend(batch, null, terms.withExpectedOffset(offset))
-                    .header().toBuilder().setRecordCount(new RecordBatch(batch).offsetCount()));
-            payload.put(batch.duplicate());
-            offset += new RecordBatch(batch).offsetCount();
+        for (Placed one : batches) {
+            RecordBatch batch = new RecordBatch(one.bytes);
+            Terms terms = indexesTimestamps ? Terms.NONE.withTimestampOf(batch) : Terms.NONE;
+            append.addBatches(new BatchAppend(one.bytes, null, terms.withExpectedOffset(offset))
+                    .header().toBuilder()
+                            .setRecordCount(batch.offsetCount())
+                            .setGapBefore(one.gapBefore)
+                            .setAppendMs(one.appendMs > appendMs ? one.appendMs : 0));
+            payload.put(one.bytes.duplicate());
+            offset += (long) one.gapBefore + batch.offsetCount();
         }
         payload.flip();
         // The entry has the time of the original append, because an entry can only advance a partition's clock.

@@ -112,7 +112,8 @@ class EntryEncoderTest {
         BatchAppend large = batch("x".repeat(2 * EntryEncoder.KEPT_BYTES_MAX), Terms.NONE);
 
         NewEntry appended = keeping.encode(List.of(large), List.of());
-        NewEntry restored = RestoredBatches.entry(keeping, null, 0, 1, List.of(large.bytes()), false);
+        NewEntry restored = RestoredBatches.entry(
+                keeping, null, 0, 1, List.of(new RestoredBatches.Placed(large.bytes(), 0, 1)), false);
 
         for (NewEntry entry : List.of(appended, restored)) {
             assertThat(entry.payload()).isEqualTo(NewEntry.IN_COMMAND);

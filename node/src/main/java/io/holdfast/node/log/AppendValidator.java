@@ -9,6 +9,7 @@ import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.BatchAppend.Redriven;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
+import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
@@ -169,10 +170,14 @@ public final class AppendValidator {
         return state.image().supports(FeatureLevel.THIRD);
     }
 
-    /** Restores batches from a backup to a partition that this node leads. Completes with the new end offset. */
+    /** Validates a batch from a backup. */
+    RecordBatch acceptStored(ByteBuffer bytes) {
+        return check.acceptStored(state.image(), bytes);
+    }
+
+    /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
-            GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<ByteBuffer> batches) {
-        batches.forEach(batch -> check.acceptStored(state.image(), batch));
+            GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
         return leader(group).commands().restore(skipFrom, firstOffset, appendMs, batches, indexesTimestamps());
     }
 

@@ -2,16 +2,20 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.PlacedBatch;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RestoreBatchesResponse;
-import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -19,6 +23,9 @@ import java.util.concurrent.Semaphore;
 /** Restores records from a backup. */
 public final class BackupOperations {
     private static final int AT_A_TIME = 16;
+    private static final int PLACED_MAX = 8192;
+    private static final int PLACED_BYTES_MAX = 4 << 20;
+    private static final int PLACED_GAP_MAX = 65_535;
     private static final long OFFSET_MAX = 1L << 62;
     /** The clock of the backed-up cluster may have been ahead of this one's. */
     private static final long CLOCKS_APART_MS = 60_000;
@@ -45,20 +52,16 @@ public final class BackupOperations {
             RequestContext context, RestoreBatchesRequest request) {
         check(request);
         GroupId group = node.state().group(request.getPartition());
-        List<ByteBuffer> batches = request.getBatchesList().stream()
-                .map(ByteString::asReadOnlyByteBuffer)
-                .toList();
         return node.forwarder()
                 .run(
                         context,
                         group,
-                        () -> restore(group, request, batches),
+                        () -> restore(group, request),
                         leader -> BackupServiceGrpc.newFutureStub(leader).restoreBatches(request));
     }
 
     /** Restores batches. They bypass the queue of appends, so they have a limit of their own. */
-    private CompletableFuture<RestoreBatchesResponse> restore(
-            GroupId group, RestoreBatchesRequest request, List<ByteBuffer> batches) {
+    private CompletableFuture<RestoreBatchesResponse> restore(GroupId group, RestoreBatchesRequest request) {
         if (!room.tryAcquire()) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED,
@@ -72,7 +75,7 @@ public final class BackupOperations {
                     request.hasSkipFrom() ? request.getSkipFrom() : null,
                     request.getFirstOffset(),
                     request.getAppendTimeMs(),
-                    batches);
+                    batches(request));
         } catch (RuntimeException e) {
             restored = CompletableFuture.failedFuture(e);
         }
@@ -81,6 +84,25 @@ public final class BackupOperations {
                         .setHeader(node.headers().header())
                         .setNextOffset(end)
                         .build());
+    }
+
+    private List<Placed> batches(RestoreBatchesRequest request) {
+        List<Placed> batches = new ArrayList<>();
+        for (ByteString bytes : request.getBatchesList()) {
+            batches.add(new Placed(
+                    appends.acceptStored(bytes.asReadOnlyByteBuffer()).bytes(), 0, request.getAppendTimeMs()));
+        }
+        long end = request.getFirstOffset();
+        for (PlacedBatch one : request.getPlacedBatchesList()) {
+            RecordBatch batch = appends.acceptStored(one.getBatch().asReadOnlyByteBuffer());
+            if (one.getFirstOffset() < end || one.getFirstOffset() > end + PLACED_GAP_MAX) {
+                throw Refusal.invalid("place batch " + batches.size() + " at an offset from " + end + " to "
+                        + (end + PLACED_GAP_MAX));
+            }
+            batches.add(new Placed(batch.bytes(), (int) (one.getFirstOffset() - end), one.getAppendTimeMs()));
+            end = one.getFirstOffset() + batch.offsetCount();
+        }
+        return batches;
     }
 
     private void check(RestoreBatchesRequest request) {
@@ -98,7 +120,28 @@ public final class BackupOperations {
         if (request.hasSkipFrom() && (request.getSkipFrom() < 0 || request.getSkipFrom() > request.getFirstOffset())) {
             throw Refusal.invalid("set skip_from to an offset from 0 to first_offset");
         }
-        if (request.getAppendTimeMs() < 0 || request.getAppendTimeMs() > System.currentTimeMillis() + CLOCKS_APART_MS) {
+        checkTime(request.getAppendTimeMs());
+        if (request.getPlacedBatchesCount() > 0) {
+            checkPlaced(request);
+        }
+    }
+
+    private void checkPlaced(RestoreBatchesRequest request) {
+        FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "placed_batches");
+        if (request.getBatchesCount() > 0) {
+            throw Refusal.invalid("set either batches or placed_batches");
+        }
+        List<PlacedBatch> batches = request.getPlacedBatchesList();
+        long bytes = batches.stream().mapToLong(one -> one.getBatch().size()).sum();
+        if (batches.size() > PLACED_MAX || (batches.size() > 1 && bytes > PLACED_BYTES_MAX)) {
+            throw Refusal.invalid(
+                    "send at most " + PLACED_MAX + " placed batches, of " + PLACED_BYTES_MAX + " bytes together");
+        }
+        batches.forEach(one -> checkTime(one.getAppendTimeMs()));
+    }
+
+    private static void checkTime(long appendMs) {
+        if (appendMs < 0 || appendMs > System.currentTimeMillis() + CLOCKS_APART_MS) {
             throw Refusal.invalid("set the append time in milliseconds since 1970, not in the future");
         }
     }

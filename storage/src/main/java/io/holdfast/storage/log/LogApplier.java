@@ -28,6 +28,7 @@ final class LogApplier {
         }
         long offset = offsets.next();
         for (AcceptedBatch batch : accepted) {
+            offset += batch.gapBefore();
             frame.segment()
                     .addEntry(
                             new BatchEntry(
@@ -39,7 +40,7 @@ final class LogApplier {
                                     batch.crc(),
                                     id.index(),
                                     id.term(),
-                                    appendMs,
+                                    appendMs + batch.laterMs(),
                                     frame.length() - batch.positionInPayload() - batch.batchBytes()),
                             buffers);
             offset += batch.recordCount();
