@@ -121,6 +121,13 @@
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.13.0</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.12</version></dependency>
+      <!-- Encrypts backups. -->
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>1.24.0</version>
+        <exclusions>
+          <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <!-- Backups in a bucket. Over the JDK's own HTTP client: three others would come along. -->
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${awssdk.version}</version></dependency>
       <dependency>

@@ -351,11 +351,7 @@ class BackupIT {
     private static void shouldGoBackInTime(Path folder, Instant time, List<String> asItWas) {
         backup(0, "restore", folder, to, "--topic", EVENTS + "=then", "--at", time.toString());
         try (HoldfastClient client = to.connect()) {
-            assertThat(all(client, "then"))
-                    .as("but for what was trimmed before the backup that has the records")
-                    .isEqualTo(asItWas.stream()
-                            .filter(one -> !one.matches("2@[0-4] .*"))
-                            .toList());
+            assertThat(all(client, "then")).as("also what was trimmed later").isEqualTo(asItWas);
             assertThat(client.queueGroups().describe("then", "mail").partitions())
                     .hasSize(PARTITIONS);
         }

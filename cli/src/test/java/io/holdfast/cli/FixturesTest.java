@@ -381,8 +381,12 @@ class FixturesTest {
     }
 
     private Path unzip(int level, String name) throws IOException {
+        return unzip(folder, level, name);
+    }
+
+    static Path unzip(Path folder, int level, String name) throws IOException {
         String resource = "/level-" + level + "/" + name + ".zip";
-        InputStream bytes = getClass().getResourceAsStream(resource);
+        InputStream bytes = FixturesTest.class.getResourceAsStream(resource);
         assertThat(bytes).as("fixture %s", resource).isNotNull();
         Path tree = Files.createDirectory(folder.resolve(name));
         try (ZipInputStream in = new ZipInputStream(bytes)) {

@@ -202,7 +202,7 @@ class ResumedRestoreTest {
         }
     }
 
-    private static void replaceInBackup(Path folder, String text, String by) throws IOException {
+    static void replaceInBackup(Path folder, String text, String by) throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve("backups"))) {
             Path file = files.filter(one -> one.toString().endsWith(".json"))
                     .findFirst()

@@ -69,6 +69,7 @@ class BucketHoldIT {
     }
 
     private static BackupStore store(S3Server server, Duration forgottenAfter) throws IOException {
-        return new BucketStore("s3://" + BUCKET + "/b", server.endpoint(), forgottenAfter);
+        return new BucketStore(
+                "s3://" + BUCKET + "/b", server.endpoint(), forgottenAfter, new BucketStore.Encryption(null, null));
     }
 }

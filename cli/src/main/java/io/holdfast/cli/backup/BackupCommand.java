@@ -1,21 +1,18 @@
 package io.holdfast.cli.backup;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.exchange.Listing;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,6 +22,7 @@ import picocli.CommandLine.Option;
 /** Backups of a cluster. */
 @Command(
         name = "backup",
+        subcommands = BackupKeyCommand.class,
         mixinStandardHelpOptions = true,
         description = {
             "Copies the records, groups, exchanges, sessions and settings of a cluster to a folder or an S3 bucket, and restores them.",
@@ -87,85 +85,84 @@ public final class BackupCommand implements Runnable {
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Lists the backups in a folder.")
-    int list(@Mixin PlaceOptions place) throws IOException {
+    int list(@Mixin PlaceOptions place, @Mixin Listing listing) throws IOException {
         try (BackupStore store = place.open()) {
-            list(BackupFolder.open(store));
+            BackupFolder backups = BackupFolder.open(store);
+            RestoreCheck check = new RestoreCheck(backups);
+            List<Summary> all = new ArrayList<>();
+            for (String id : backups.ids()) {
+                check.attempt("", () -> all.add(Summary.of(read(backups, id))));
+            }
+            listing.print(
+                    all,
+                    new ObjectMapper()::valueToTree,
+                    new Table("TIME", "TOPICS", "RECORDS", "SCHEDULED", "QUEUE GROUPS", "CONSUMER GROUPS"),
+                    one -> List.of(
+                            one.time, one.topics, one.records, one.scheduled, one.queueGroups, one.consumerGroups));
+            check.problems().forEach(Output::error);
+            return check.problems().isEmpty() ? 0 : 1;
         }
-        return 0;
     }
 
-    private static void list(BackupFolder folder) throws IOException {
-        Table table = new Table("TIME", "TOPICS", "RECORDS", "SCHEDULED", "QUEUE GROUPS", "CONSUMER GROUPS");
-        for (Snapshot one : folder.list()) {
-            noteIfPartial(one);
-            table.row(
+    /** A line of the list. */
+    record Summary(
+            String id,
+            String time,
+            int topics,
+            long records,
+            int scheduled,
+            int queueGroups,
+            int consumerGroups,
+            boolean partial) {
+        static Summary of(Snapshot one) {
+            int scheduled = one.scheduled().values().stream()
+                    .mapToInt(Snapshot.ScheduledPart::records)
+                    .sum();
+            return new Summary(
+                    one.id(),
                     one.time(),
                     one.topics().size(),
-                    records(one),
-                    one.scheduled().values().stream()
-                            .mapToInt(Snapshot.ScheduledPart::records)
-                            .sum(),
+                    BackupCommand.records(one),
+                    scheduled,
                     one.queueGroups().size(),
-                    one.consumerGroups().size());
+                    one.consumerGroups().size(),
+                    one.partial());
         }
-        table.print();
+    }
+
+    private static Snapshot read(BackupFolder backups, String id) throws IOException {
+        Snapshot one = backups.read(id);
+        noteIfPartial(one);
+        return one;
     }
 
     @Command(
             mixinStandardHelpOptions = true,
             description = {
-                "Checks the files of all backups in a folder against their checksums.",
+                "Checks the backups in a folder as a restore does, and compares all their files with their checksums.",
                 "Exit code 1 if a file is damaged or missing. The output names it."
             })
-    int verify(@Mixin PlaceOptions place) throws IOException {
+    int verify(
+            @Mixin PlaceOptions place,
+            @Option(
+                            names = "--backup",
+                            paramLabel = "TIME",
+                            description =
+                                    "Check only this backup, as holdfast backup list shows it. Default: all backups.")
+                    @Nullable
+                    String chosen)
+            throws IOException {
         try (BackupStore store = place.open()) {
-            return verify(BackupFolder.open(store));
+            BackupFolder backups = BackupFolder.open(store);
+            List<String> ids = chosen == null ? backups.ids() : List.of(backups.find(chosen));
+            RestoreCheck check = new RestoreCheck(backups);
+            ids.forEach(id -> check.attempt("", () -> check.plan(RestoreChoice.of(read(backups, id)))));
+            long records = check.readRecords();
+            List<String> bad = ids.isEmpty() ? List.of("there is no finished backup") : check.problems();
+            bad.forEach(Output::line);
+            Output.line(ids.size() + " backups, " + records + " records read, " + bad.size() + " problems");
+            return bad.isEmpty() ? 0 : 1;
         }
-    }
-
-    private static int verify(BackupFolder backups) throws IOException {
-        List<String> bad = new ArrayList<>();
-        long records = 0;
-        Set<BatchFile> files = new LinkedHashSet<>(); // backups share them
-        List<Snapshot> all = backups.list();
-        if (all.isEmpty()) {
-            bad.add("there is no finished backup");
-        }
-        for (Snapshot one : all) {
-            noteIfPartial(one);
-            try {
-                backups.checkItems(one);
-            } catch (IOException e) {
-                bad.add(one.time() + ": " + e.getMessage());
-            }
-            for (String topic : one.scheduled().keySet()) {
-                try {
-                    backups.readScheduled(one, topic);
-                } catch (IOException e) {
-                    bad.add(one.time() + ": " + e.getMessage());
-                }
-            }
-            for (TopicPart topic : one.topics()) {
-                for (int p = 0; p < topic.partitions().size(); p++) {
-                    try {
-                        files.addAll(BackupReader.files(
-                                backups, topic, p, topic.partitions().get(p).start()));
-                    } catch (IOException e) {
-                        bad.add(one.time() + ": " + e.getMessage());
-                    }
-                }
-            }
-        }
-        for (BatchFile file : files) {
-            try {
-                records += file.check();
-            } catch (IOException e) {
-                bad.add(e.getMessage());
-            }
-        }
-        bad.forEach(Output::line);
-        Output.line(all.size() + " backups, " + records + " records read, " + bad.size() + " problems");
-        return bad.isEmpty() ? 0 : 1;
     }
 
     @Command(
@@ -185,10 +182,17 @@ public final class BackupCommand implements Runnable {
                             description =
                                     "Restore the state at this time, such as 2026-01-31T12:00:00Z: the records up to"
                                             + " then, and the group positions, sessions and retained messages of the last"
-                                            + " backup before. Default:"
+                                            + " backup before. A transaction that was open then can be partial. Default:"
                                             + " the state of the last backup.")
                     @Nullable
                     Instant at,
+            @Option(
+                            names = "--backup",
+                            paramLabel = "TIME",
+                            description =
+                                    "Restore this backup, as holdfast backup list shows it. Default: the last one.")
+                    @Nullable
+                    String chosen,
             @Option(
                             names = {"-t", "--topic"},
                             paramLabel = "TOPIC[=NAME]",
@@ -201,7 +205,8 @@ public final class BackupCommand implements Runnable {
             @Option(
                             names = {"-r", "--replicas"},
                             converter = Arguments.FromOne.class,
-                            description = "Copies of each partition. Default: as in the backup.")
+                            description =
+                                    "Copies of each partition. Default: as in the backup, if the cluster has enough nodes.")
                     @Nullable
                     Integer replicas,
             @Option(names = "--partial", description = "Also accept a backup that was made with --partial.")
@@ -212,18 +217,24 @@ public final class BackupCommand implements Runnable {
         try (HoldfastClient client = connect.connect();
                 BackupStore store = place.open()) {
             BackupFolder backups = BackupFolder.open(store);
-            List<Snapshot> all = backups.list();
-            if (all.isEmpty()) {
+            List<String> ids = backups.ids();
+            if (ids.isEmpty()) {
                 throw new ConfigException(store + " contains no backups");
             }
-            RestoreChoice whole = RestoreChoice.choose(all, at, only == null);
-            for (Snapshot used : List.of(whole.records(), whole.groups())) {
-                if (used.partial() && !partial) {
-                    throw new ConfigException(
-                            "add --partial, or choose another backup with --at: " + partialText(used));
-                }
+            if (at != null && chosen != null) {
+                throw new ConfigException("use either --at or --backup");
             }
-            RestoreChoice choice = whole.of(names(whole.records(), only), replicas);
+            RestoreChoice whole = at != null
+                    ? PointInTime.choose(
+                            backups,
+                            at,
+                            name -> only == null || only.stream().anyMatch(one -> (one + "=").startsWith(name + "=")))
+                    : RestoreChoice.of(backups.read(chosen == null ? ids.get(ids.size() - 1) : backups.find(chosen)));
+            if (whole.records().partial() && !partial) {
+                throw new ConfigException(
+                        "add --partial, or choose another backup with --backup: " + partialText(whole.records()));
+            }
+            RestoreChoice choice = whole.with(only, replicas);
             RestoreRun run = new RestoreRun(client, backups, choice);
             List<String> inTheWay = run.inTheWay();
             if (!inTheWay.isEmpty() && !resume) {
@@ -231,7 +242,7 @@ public final class BackupCommand implements Runnable {
                         + ". Delete them, restore under another name with --topic TOPIC=NAME, or continue with"
                         + " --resume");
             }
-            run.checkSubjects().forEach(Output::error);
+            run.plan().forEach(Output::error);
             DeclarationRestore declarations = DeclarationRestore.of(choice);
             declarations.notes().forEach(Output::error);
             String what = choice.parts().size() + " topics of the backup of "
@@ -251,20 +262,5 @@ public final class BackupCommand implements Runnable {
             }
         }
         return 0;
-    }
-
-    private static Map<String, String> names(Snapshot snapshot, @Nullable List<String> only) {
-        Map<String, String> names = new LinkedHashMap<>();
-        List<String> known = snapshot.topics().stream().map(TopicPart::name).collect(Collectors.toList());
-        for (String one : only == null ? known : only) {
-            int equals = one.indexOf('=');
-            String name = equals < 0 ? one : one.substring(0, equals);
-            if (!known.contains(name)) {
-                throw new ConfigException("there is no topic '" + name + "' in the backup of " + snapshot.time()
-                        + "; it has " + String.join(", ", known));
-            }
-            names.put(name, equals < 0 ? one : one.substring(equals + 1));
-        }
-        return names;
     }
 }

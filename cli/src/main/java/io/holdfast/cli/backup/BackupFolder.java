@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  */
 final class BackupFolder {
     private static final String FORMAT = "holdfast-backup 1";
-    private static final String OWNER = "holdfast-backup.json";
+    static final String OWNER = "holdfast-backup.json";
     private static final String BACKUPS = "backups/";
 
     private final BackupStore store;
@@ -84,9 +84,15 @@ final class BackupFolder {
     private Owner owner() throws IOException {
         Owner owner;
         try (InputStream in = store.open(OWNER)) {
-            owner = json.readValue(in, Owner.class);
+            byte[] bytes = in.readAllBytes();
+            if (EncryptedStore.isEncrypted(bytes)) {
+                throw new ConfigException("add --key-file: the backups in " + store + " are encrypted");
+            }
+            owner = json.readValue(bytes, Owner.class);
+        } catch (JsonProcessingException e) {
+            throw new IOException(OWNER + " is damaged: " + e.getOriginalMessage(), e);
         }
-        if (!owner.format.equals(FORMAT)) {
+        if (!FORMAT.equals(owner.format)) {
             throw new ConfigException(store + " was written by a later version: " + owner.format);
         }
         return owner;
@@ -115,16 +121,33 @@ final class BackupFolder {
     /** Oldest first. */
     List<Snapshot> list() throws IOException {
         List<Snapshot> all = new ArrayList<>();
-        for (String name : store.list(BACKUPS)) {
-            if (name.endsWith(".json") && !IncidentalFiles.contains(name)) {
-                all.add(read(BACKUPS + name));
-            }
+        for (String id : ids()) {
+            all.add(read(id));
         }
-        all.sort(Comparator.comparing(Snapshot::instant));
         return all;
     }
 
-    private Snapshot read(String name) throws IOException {
+    /** Oldest first. The id of a whole second has no digits for the milliseconds. */
+    List<String> ids() throws IOException {
+        return store.list(BACKUPS).stream()
+                .filter(name -> name.endsWith(".json") && !IncidentalFiles.contains(name))
+                .map(name -> name.substring(0, name.lastIndexOf('.')))
+                .sorted(Comparator.comparing(id -> id.replace("Z", "")))
+                .toList();
+    }
+
+    /** The id of the backup with this time or id. */
+    String find(String timeOrId) throws IOException {
+        String id = Snapshot.id(timeOrId);
+        if (!ids().contains(id)) {
+            throw new ConfigException(
+                    "name a time that holdfast backup list shows: " + store + " has no backup of " + timeOrId);
+        }
+        return id;
+    }
+
+    Snapshot read(String id) throws IOException {
+        String name = BACKUPS + id + ".json";
         try (InputStream in = store.open(name)) {
             JsonNode sealed = json.readTree(in);
             JsonNode backup = sealed.path("backup");

@@ -3,10 +3,9 @@ package io.holdfast.cli.backup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,9 +37,14 @@ interface BackupStore extends Closeable {
     InputStream open(String name) throws IOException;
 
     /**
-     * A local file to write, and then to {@link #put} into this folder. A caller that does not put it deletes it. One per folder at a time.
+     * A local file to {@link #write}, and then to {@link #put} into this folder. A caller that does not put it deletes it. One per folder at a time.
      */
     Path scratch(String folder) throws IOException;
+
+    /** Opens a scratch file for the content of the file with this name. */
+    default OutputStream write(Path scratch, String name) throws IOException {
+        return Files.newOutputStream(scratch);
+    }
 
     /** Stores a local file under this name, and deletes it locally. When this returns, the stored file is on disk. */
     void put(Path written, String name) throws IOException;
@@ -52,12 +56,8 @@ interface BackupStore extends Closeable {
 
     default void put(byte[] bytes, String name) throws IOException {
         Path scratch = scratch(folder(name));
-        try (FileChannel channel = FileChannel.open(
-                scratch, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer left = ByteBuffer.wrap(bytes);
-            while (left.hasRemaining()) {
-                channel.write(left);
-            }
+        try (OutputStream out = write(scratch, name)) {
+            out.write(bytes);
         }
         put(scratch, name);
     }

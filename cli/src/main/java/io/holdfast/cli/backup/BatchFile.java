@@ -3,16 +3,17 @@ package io.holdfast.cli.backup;
 import io.holdfast.record.InvalidBatchException;
 import io.holdfast.record.RecordBatch;
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -33,8 +34,9 @@ record BatchFile(BackupStore store, String name, long first, long end) {
     private static final Pattern NAME = Pattern.compile("(\\p{Nd}{20})-(\\p{Nd}{20})\\.batches");
 
     private static final byte[] MAGIC = "HOLDFAST BATCHES 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int BUFFER_BYTES = 256 << 10;
     private static final int FRAME_BYTES = 28;
-    private static final int BATCH_BYTES_MAX = 256 << 20;
+    private static final int BATCH_BYTES_MAX = 64 << 20;
 
     /**
      * A batch with its first offset and append time, or a range of offsets whose records are deleted.
@@ -45,6 +47,11 @@ record BatchFile(BackupStore store, String name, long first, long end) {
     record Frame(long firstOffset, int records, long appendMs, ByteBuffer batch) {
         static Frame gap(long from, long until) {
             return new Frame(from, (int) Math.min(Integer.MAX_VALUE, until - from), 0, ByteBuffer.allocate(0));
+        }
+
+        /** The offset after its last one. */
+        long end() {
+            return firstOffset + records;
         }
 
         boolean isGap() {
@@ -91,6 +98,11 @@ record BatchFile(BackupStore store, String name, long first, long end) {
                 .toList();
     }
 
+    /** The name of any file without the end offset, which is not known when a file of records is begun. */
+    static String withoutEnd(String name) {
+        return NAME.matcher(name).replaceFirst("$1");
+    }
+
     // ---- writing
 
     /** Writes a file. It exists, complete and on disk, only after {@link #finish}. */
@@ -98,7 +110,7 @@ record BatchFile(BackupStore store, String name, long first, long end) {
         private final BackupStore store;
         private final String folder;
         private final Path temporary;
-        private final FileChannel channel;
+        private final WritableByteChannel channel;
         private final long first;
         private long next;
         private long size;
@@ -110,11 +122,8 @@ record BatchFile(BackupStore store, String name, long first, long end) {
             this.first = first;
             this.next = first;
             this.temporary = store.scratch(folder);
-            channel = FileChannel.open(
-                    temporary,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE);
+            channel = Channels.newChannel(
+                    new BufferedOutputStream(store.write(temporary, folder + fileName()), BUFFER_BYTES));
             write(ByteBuffer.wrap(MAGIC));
         }
 
@@ -152,13 +161,20 @@ record BatchFile(BackupStore store, String name, long first, long end) {
 
         void finish() throws IOException {
             channel.close();
-            store.put(temporary, folder + String.format(Locale.ROOT, "%020d-%020d.batches", first, next));
+            store.put(temporary, folder + fileName());
+        }
+
+        private String fileName() {
+            return String.format(Locale.ROOT, "%020d-%020d.batches", first, next);
         }
 
         @Override
         public void close() throws IOException {
-            channel.close();
-            Files.deleteIfExists(temporary);
+            try {
+                channel.close();
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
         }
     }
 
@@ -172,15 +188,13 @@ record BatchFile(BackupStore store, String name, long first, long end) {
 
     // ---- reading
 
-    /** Reads the whole file and checks it. Returns its number of records. */
-    long check() throws IOException {
-        long records = 0;
+    /** Reads the whole file and checks it. */
+    void check(Progress progress) throws IOException {
         try (Reader reader = open()) {
             for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
-                records += frame.recordCount();
+                progress.add(frame.recordCount(), frame.batch.remaining());
             }
         }
-        return records;
     }
 
     Reader open() throws IOException {
@@ -193,7 +207,7 @@ record BatchFile(BackupStore store, String name, long first, long end) {
         private long next = first;
 
         private Reader() throws IOException {
-            in = new DataInputStream(new BufferedInputStream(store.open(name), 1 << 20));
+            in = new DataInputStream(new BufferedInputStream(store.open(name), BUFFER_BYTES));
             byte[] magic = in.readNBytes(MAGIC.length);
             if (!Arrays.equals(magic, MAGIC)) {
                 in.close();
@@ -223,10 +237,8 @@ record BatchFile(BackupStore store, String name, long first, long end) {
                 if (length < 0 || length > BATCH_BYTES_MAX) {
                     throw bad("the batch after offset " + next + " does not match its checksum", null);
                 }
-                ByteBuffer batch = ByteBuffer.wrap(in.readNBytes(length));
-                if (batch.remaining() < length) {
-                    throw new EOFException();
-                }
+                ByteBuffer batch = ByteBuffer.allocate(length);
+                in.readFully(batch.array());
                 if (crc(header, batch) != expected) {
                     throw bad("the batch after offset " + next + " does not match its checksum", null);
                 }

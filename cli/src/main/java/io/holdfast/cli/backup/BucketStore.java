@@ -15,9 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -29,6 +33,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -47,6 +52,19 @@ final class BucketStore implements BackupStore {
     /** Temporary files of this process. No other user can read them. */
     private final Path local;
 
+    /** Asks for server-side encryption in each write. That includes the lock, because a bucket's policy may refuse other writes. */
+    record Encryption(@Nullable String method, @Nullable String kmsKeyId) implements ExecutionInterceptor {
+        @Override
+        public SdkRequest modifyRequest(Context.ModifyRequest context, ExecutionAttributes attributes) {
+            return context.request() instanceof PutObjectRequest put
+                    ? put.toBuilder()
+                            .serverSideEncryption(method)
+                            .ssekmsKeyId(kmsKeyId)
+                            .build()
+                    : context.request();
+        }
+    }
+
     static boolean isBucket(String place) {
         return place.startsWith(SCHEME);
     }
@@ -56,7 +74,8 @@ final class BucketStore implements BackupStore {
      * @param endpoint of a compatible server; null for AWS
      * @param forgottenAfter time after which an interrupted backup no longer blocks others
      */
-    BucketStore(String place, @Nullable URI endpoint, Duration forgottenAfter) throws IOException {
+    BucketStore(String place, @Nullable URI endpoint, Duration forgottenAfter, Encryption encryption)
+            throws IOException {
         this.forgottenAfter = forgottenAfter;
         String path = place.substring(SCHEME.length());
         int slash = path.indexOf('/');
@@ -67,6 +86,7 @@ final class BucketStore implements BackupStore {
         String under = slash < 0 ? "" : path.substring(slash + 1);
         prefix = under.isEmpty() || under.endsWith("/") ? under : under + "/";
         S3ClientBuilder builder = S3Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder());
+        builder.overrideConfiguration(all -> all.addExecutionInterceptor(encryption));
         if (endpoint != null) { // few compatible servers support buckets in host names, regions, or trailing checksums
             builder.endpointOverride(endpoint)
                     .forcePathStyle(true)

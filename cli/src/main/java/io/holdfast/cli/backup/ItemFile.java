@@ -33,7 +33,7 @@ record ItemFile(BackupStore store, String name) {
         try {
             CRC32C crc = new CRC32C();
             long count = 0;
-            try (OutputStream file = new CheckedOutputStream(Files.newOutputStream(scratch), crc)) {
+            try (OutputStream file = new CheckedOutputStream(store.write(scratch, name), crc)) {
                 CodedOutputStream out = CodedOutputStream.newInstance(file);
                 String next = "";
                 do {

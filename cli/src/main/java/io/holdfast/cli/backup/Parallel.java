@@ -31,8 +31,17 @@ final class Parallel {
                 }));
             }
             for (Future<?> one : running) {
-                one.get();
+                await(one);
             }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Waits for a task, and throws its exception. */
+    static void await(Future<?> task) throws IOException {
+        try {
+            task.get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             if (cause instanceof IOException failure) {
@@ -45,8 +54,6 @@ final class Parallel {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
-        } finally {
-            threads.shutdownNow();
         }
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,12 +27,42 @@ final class PlaceOptions {
                             + " AWS. Credentials are found as by AWS tools, such as in $AWS_ACCESS_KEY_ID.")
     private @Nullable URI endpoint;
 
+    @Option(
+            names = "--s3-sse",
+            paramLabel = "METHOD",
+            description =
+                    "Ask the bucket to encrypt new objects: AES256, aws:kms or aws:kms:dsse. Default: the bucket's setting.")
+    private @Nullable String sse;
+
+    @Option(
+            names = "--s3-sse-kms-key-id",
+            paramLabel = "ID",
+            description =
+                    "The key in KMS with which the bucket encrypts new objects. It makes aws:kms the default method.")
+    private @Nullable String kmsKeyId;
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description =
+                    "Keys of an encrypted folder, from holdfast backup key create. The first backup decides whether a folder is encrypted.")
+    private @Nullable Path keyFile;
+
     BackupStore open() throws IOException {
+        List<BackupKey> keys = keyFile == null ? List.of() : BackupKey.read(keyFile);
+        return keys.isEmpty() ? openPlain() : new EncryptedStore(openPlain(), keys);
+    }
+
+    private BackupStore openPlain() throws IOException {
         if (place.isEmpty()) {
             throw new ConfigException("name a folder, or s3://BUCKET/PREFIX");
         }
+        String method = sse == null && kmsKeyId != null ? "aws:kms" : sse;
+        if (method != null && !BucketStore.isBucket(place)) {
+            throw new ConfigException("use --key-file to encrypt a local folder: --s3-sse is for buckets");
+        }
         return BucketStore.isBucket(place)
-                ? new BucketStore(place, endpoint(), FORGOTTEN_AFTER)
+                ? new BucketStore(place, endpoint(), FORGOTTEN_AFTER, new BucketStore.Encryption(method, kmsKeyId))
                 : new FolderStore(Path.of(place));
     }
 

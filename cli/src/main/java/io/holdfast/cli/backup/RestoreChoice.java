@@ -2,17 +2,19 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.node.config.ConfigException;
-import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What to restore.
  *
- * @param records the backup with the records
+ * @param records a backup, or the state between two backups
  * @param positions the backup with the group positions; null if there is none, so that groups start at the beginning
- * @param atMs restore no record that was appended after this time, in Unix milliseconds; null for all records
+ * @param sources by topic id: the topic in each backup that its records come from, oldest first
  * @param topics names of the topics to restore, each with its new name
  * @param isWhole whether it is the whole cluster, with its consumer groups and all declarations
  * @param replicas of each partition; null for as many as in the backup
@@ -20,12 +22,41 @@ import org.jspecify.annotations.Nullable;
 record RestoreChoice(
         Snapshot records,
         @Nullable Snapshot positions,
-        @Nullable Long atMs,
+        Map<Long, List<TopicPart>> sources,
         Map<String, String> topics,
         boolean isWhole,
         @Nullable Integer replicas) {
-    RestoreChoice of(Map<String, String> names, @Nullable Integer copies) {
-        return new RestoreChoice(records, positions, atMs, names, isWhole, copies);
+    /** All of one backup. */
+    static RestoreChoice of(Snapshot backup) {
+        return of(backup, backup, List.of(backup));
+    }
+
+    /** All of a state whose records are in these backups, oldest first. */
+    static RestoreChoice of(Snapshot state, @Nullable Snapshot positions, List<Snapshot> backups) {
+        Map<String, String> names = new LinkedHashMap<>();
+        state.topics().forEach(topic -> names.put(topic.name(), topic.name()));
+        Map<Long, List<TopicPart>> sources = backups.stream()
+                .flatMap(backup -> backup.topics().stream())
+                .collect(Collectors.groupingBy(TopicPart::topicId));
+        return new RestoreChoice(state, positions, sources, names, true, null);
+    }
+
+    /** @param only each as TOPIC or TOPIC=NAME; null for the whole cluster */
+    RestoreChoice with(@Nullable List<String> only, @Nullable Integer copies) {
+        Map<String, String> names = new LinkedHashMap<>();
+        for (String one : only == null ? topics.keySet() : only) {
+            int equals = one.indexOf('=');
+            String name = equals < 0 ? one : one.substring(0, equals);
+            if (!topics.containsKey(name)) {
+                throw new ConfigException("there is no topic '" + name + "' in the backup of " + records.time()
+                        + "; it has " + String.join(", ", topics.keySet()));
+            }
+            names.put(name, one.substring(equals + 1));
+        }
+        if (Set.copyOf(names.values()).size() < names.size()) {
+            throw new ConfigException("give each topic another name");
+        }
+        return new RestoreChoice(records, positions, sources, names, only == null, copies);
     }
 
     List<TopicPart> parts() {
@@ -43,29 +74,7 @@ record RestoreChoice(
         return positions == null ? records : positions;
     }
 
-    /**
-     * Chooses the backups to restore from. The result has no topics yet.
-     *
-     * @param all oldest first
-     * @param at restore the state at this time; null for that of the last backup
-     */
-    static RestoreChoice choose(List<Snapshot> all, @Nullable Instant at, boolean isWhole) {
-        Snapshot last = all.get(all.size() - 1);
-        if (at == null) {
-            return new RestoreChoice(last, last, null, Map.of(), isWhole, null);
-        }
-        Snapshot positions = null;
-        Snapshot records = null;
-        for (Snapshot one : all) {
-            if (!one.instant().isAfter(at)) {
-                positions = one;
-            } else if (records == null) {
-                records = one;
-            }
-        }
-        if (records == null) {
-            throw new ConfigException("name a time before " + last.time() + ", the time of the last backup");
-        }
-        return new RestoreChoice(records, positions, at.toEpochMilli(), Map.of(), isWhole, null);
+    List<TopicPart> sourcesOf(TopicPart topic) {
+        return sources.getOrDefault(topic.topicId(), List.of());
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Option;
 
 /** How to print a list. */
-final class Listing {
+public final class Listing {
     enum Form {
         table,
         json
@@ -20,7 +20,7 @@ final class Listing {
             description = "table, or json: one object per line. Default: ${DEFAULT-VALUE}.")
     Form form = Form.table;
 
-    <T> void print(List<T> items, Function<T, JsonNode> json, Table table, Function<T, List<Object>> cells) {
+    public <T> void print(List<T> items, Function<T, JsonNode> json, Table table, Function<T, List<Object>> cells) {
         if (form == Form.json) {
             Output.lines(items.stream().map(json).map(JsonNode::toString).toList());
         } else {

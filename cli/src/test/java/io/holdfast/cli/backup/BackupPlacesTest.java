@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Folders and buckets as volumes, consoles and other stores than Amazon's provide them. */
 @Timeout(300)
@@ -44,7 +45,8 @@ class BackupPlacesTest {
     }
 
     private BackupStore store() throws IOException {
-        return new BucketStore("s3://b/main", bucket.endpoint(), Duration.ofHours(1));
+        return new BucketStore(
+                "s3://b/main", bucket.endpoint(), Duration.ofHours(1), new BucketStore.Encryption(null, null));
     }
 
     private void assertOneHolderAtATime() throws IOException {
@@ -55,6 +57,20 @@ class BackupPlacesTest {
             }
             assertThat(bucket.objects).isEmpty();
         }
+    }
+
+    @Test
+    void shouldAskForServerSideEncryptionOfFilesAndOfTheLock() throws IOException {
+        PlaceOptions place = CommandLine.populateCommand(
+                new PlaceOptions(), "s3://b/main", "--s3-endpoint=" + bucket.endpoint(), "--s3-sse-kms-key-id=mine");
+
+        try (BackupStore store = place.open();
+                BackupStore.Hold hold = store.hold()) {
+            hold.check();
+            store.put(new byte[1], "file");
+        }
+
+        assertThat(bucket.encryptions).isEqualTo(Map.of("main/lock", "aws:kms mine", "main/file", "aws:kms mine"));
     }
 
     @Test
@@ -72,7 +88,11 @@ class BackupPlacesTest {
     @Test
     void shouldRenewAfterLostAnswers() throws Exception {
         bucket.losesAnswers = true;
-        try (BackupStore store = new BucketStore("s3://b/main", bucket.endpoint(), Duration.ofSeconds(2));
+        try (BackupStore store = new BucketStore(
+                        "s3://b/main",
+                        bucket.endpoint(),
+                        Duration.ofSeconds(2),
+                        new BucketStore.Encryption(null, null));
                 BackupStore.Hold hold = store.hold()) {
             while (bucket.writes.get() < 3) {
                 Thread.sleep(20);

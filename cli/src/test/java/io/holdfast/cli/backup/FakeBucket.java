@@ -19,6 +19,7 @@ final class FakeBucket implements AutoCloseable {
     static final String ROLE_KEY = "made-up-key-of-role";
 
     final Map<String, String> objects = new ConcurrentSkipListMap<>();
+    final Map<String, String> encryptions = new ConcurrentSkipListMap<>();
     final List<String> authorizations = new CopyOnWriteArrayList<>();
     final AtomicInteger writes = new AtomicInteger();
     volatile boolean losesAnswers;
@@ -62,6 +63,10 @@ final class FakeBucket implements AutoCloseable {
             answer(call, 412, "");
         } else if (call.getRequestMethod().equals("PUT")) {
             objects.put(key, body);
+            encryptions.put(
+                    key,
+                    call.getRequestHeaders().getFirst("x-amz-server-side-encryption") + " "
+                            + call.getRequestHeaders().getFirst("x-amz-server-side-encryption-aws-kms-key-id"));
             writes.incrementAndGet();
             answer(call, losesAnswers ? 500 : 200, "");
         } else if (call.getRequestMethod().equals("DELETE")) {

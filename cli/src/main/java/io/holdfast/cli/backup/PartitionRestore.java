@@ -1,0 +1,228 @@
+package io.holdfast.cli.backup;
+
+import com.google.common.collect.Lists;
+import io.holdfast.cli.Output;
+import io.holdfast.cli.backup.BatchFile.Frame;
+import io.holdfast.cli.backup.Snapshot.Range;
+import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.client.ErrorReason;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.RestoredBatch;
+import io.holdfast.client.StoredBatch;
+import io.holdfast.client.TopicPartition;
+import io.holdfast.record.Compression;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.record.RecordBatchBuilder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the records of one partition of a backup to the cluster. Each call names the offset at which the partition must end, so a
+ * restore can be interrupted anywhere. It reads the batches of the next call while one call is under way. For one thread.
+ */
+final class PartitionRestore {
+    private static final int CALL_BYTES = 1800 << 10;
+    private static final int CALL_BATCHES = 8192;
+    private static final int CALL_GAP_MAX = 65_535;
+    /** Nodes refuse an append time that is twice as far in the future. */
+    private static final long CLOCKS_APART_MS = 30_000;
+
+    private final HoldfastClient client;
+    private final BackupFolder folder;
+    private final List<TopicPart> sources;
+    private final Range range;
+    private final TopicPartition partition;
+    private final Progress progress;
+    /** Where the partition ends. Only the call under way uses this field and the next. */
+    private long end;
+
+    private boolean placesBatches = true;
+
+    PartitionRestore(
+            HoldfastClient client,
+            BackupFolder folder,
+            RestoreChoice choice,
+            TopicPart topic,
+            int partition,
+            Progress progress) {
+        this.client = client;
+        this.folder = folder;
+        this.sources = choice.sourcesOf(topic);
+        this.range = topic.partitions().get(partition);
+        this.partition = TopicPartition.of(choice.newName(topic.name()), partition);
+        this.progress = progress;
+    }
+
+    /** @param present where the partition ends in the cluster */
+    void run(long present) throws IOException {
+        if (present > 0) {
+            checkSameRecord(present);
+        } else if (range.start() > 0) {
+            client.backups().restore(partition, range.start(), 0, List.of(), 0);
+        }
+        if (present > range.end()) {
+            Output.error(
+                    name() + " keeps " + (present - range.end()) + " records that it got after those of the backup");
+        }
+        end = Math.max(present, range.start());
+        if (end < range.end()) {
+            copy();
+            skipTo(range.end());
+        }
+    }
+
+    /** Compares the last record that an interrupted restore would have written, unless the cluster has deleted it. */
+    private void checkSameRecord(long present) throws IOException {
+        long last = Math.min(present, range.end()) - 1;
+        List<ByteBuffer> stored = last < 0 ? List.of() : stored(last);
+        try (PartitionBatches saved = new PartitionBatches(folder, sources, partition.partition(), last, last + 1)) {
+            if (present < range.start() || (!stored.isEmpty() && !stored.equals(content(saved.next())))) {
+                throw new IOException("delete topic " + partition.topic() + ", or restore it under another name: "
+                        + name() + " ends at offset " + present + ": it is not from this backup");
+            }
+        }
+    }
+
+    private List<ByteBuffer> stored(long offset) throws IOException {
+        try {
+            for (StoredBatch one :
+                    client.backups().read(partition, offset, offset + 1, 1).batches()) {
+                RecordBatch batch = new RecordBatch(one.bytes());
+                Frame frame = new Frame(batch.baseOffset(), batch.offsetCount(), one.appendTimeMs(), one.bytes());
+                if (frame.firstOffset() <= offset && frame.end() > offset) {
+                    return content(frame.between(offset, offset + 1));
+                }
+            }
+        } catch (HoldfastException e) { // a user may restore without the permission to read
+            if (e.reason() != ErrorReason.OFFSET_OUT_OF_RANGE && e.reason() != ErrorReason.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
+        return List.of();
+    }
+
+    /** The records in one encoding, whatever batch they were part of. */
+    private static List<ByteBuffer> content(@Nullable Frame frame) {
+        List<ByteBuffer> records = new ArrayList<>();
+        if (frame != null && !frame.isGap()) {
+            new RecordBatch(frame.batch()).forEachStored(0, (offsetDelta, record) -> {
+                RecordBatchBuilder single = new RecordBatchBuilder(Compression.NONE);
+                single.add(record);
+                records.add(single.build());
+            });
+        }
+        return records;
+    }
+
+    private String name() {
+        return partition.topic() + "/" + partition.partition();
+    }
+
+    private void copy() throws IOException {
+        ExecutorService sender = Executors.newSingleThreadExecutor();
+        try (PartitionBatches batches =
+                new PartitionBatches(folder, sources, partition.partition(), end, range.end())) {
+            Future<?> underWay = CompletableFuture.completedFuture(null);
+            Frame frame = batches.next();
+            while (frame != null) {
+                List<Frame> call = new ArrayList<>();
+                long bytes = 0;
+                while (frame != null && (call.isEmpty() || fits(frame, call, bytes))) {
+                    call.add(frame);
+                    bytes += frame.batch().remaining();
+                    frame = batches.next();
+                }
+                Parallel.await(underWay);
+                underWay = sender.submit(() -> send(call));
+            }
+            Parallel.await(underWay);
+        } finally {
+            sender.shutdownNow();
+        }
+    }
+
+    private static boolean fits(Frame frame, List<Frame> call, long bytes) {
+        return call.size() < CALL_BATCHES
+                && bytes + frame.batch().remaining() <= CALL_BYTES
+                && frame.firstOffset() - call.get(call.size() - 1).end() <= CALL_GAP_MAX;
+    }
+
+    private void send(List<Frame> frames) {
+        if (placesBatches) {
+            if (frames.get(0).firstOffset() - end > CALL_GAP_MAX) {
+                skipTo(frames.get(0).firstOffset());
+            }
+            List<RestoredBatch> batches = frames.stream()
+                    .map(frame -> new RestoredBatch(frame.firstOffset(), appendMs(frame), frame.batch()))
+                    .toList();
+            try {
+                end = client.backups().restore(partition, end, batches);
+                count(frames);
+                return;
+            } catch (HoldfastException e) {
+                if (e.reason() != ErrorReason.INVALID_REQUEST) {
+                    throw e;
+                }
+                placesBatches = false; // the cluster is below feature level 3
+            }
+        }
+        for (int from = 0, to = 1; from < frames.size(); to++) {
+            Frame last = frames.get(to - 1);
+            if (to == frames.size()
+                    || frames.get(to).firstOffset() != last.end()
+                    || frames.get(to).appendMs() != last.appendMs()) {
+                sendAdjacent(frames.subList(from, to));
+                from = to;
+            }
+        }
+    }
+
+    /** Sends batches that have one append time and no gaps between them. */
+    private void sendAdjacent(List<Frame> frames) {
+        skipTo(frames.get(0).firstOffset());
+        int offsets = frames.stream().mapToInt(Frame::records).sum();
+        try {
+            end = client.backups()
+                    .restore(
+                            partition,
+                            end,
+                            appendMs(frames.get(0)),
+                            frames.stream().map(Frame::batch).toList(),
+                            offsets);
+            count(frames);
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.INVALID_REQUEST || frames.size() == 1) {
+                throw e;
+            }
+            // Together they exceed the node's limit for a batch.
+            Lists.partition(frames, (frames.size() + 1) / 2).forEach(this::sendAdjacent);
+        }
+    }
+
+    /** A record from a node whose clock was far ahead gets the present time. */
+    private static long appendMs(Frame frame) {
+        long now = System.currentTimeMillis();
+        return frame.appendMs() > now + CLOCKS_APART_MS ? now : frame.appendMs();
+    }
+
+    private void skipTo(long offset) {
+        if (offset > end) {
+            client.backups().skip(partition, end, offset, 0);
+            end = offset;
+        }
+    }
+
+    private void count(List<Frame> frames) {
+        progress.add(
+                frames.stream().mapToLong(Frame::recordCount).sum(),
+                frames.stream().mapToLong(frame -> frame.batch().remaining()).sum());
+    }
+}

@@ -1,0 +1,272 @@
+package io.holdfast.cli.backup;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.holdfast.cli.Output;
+import io.holdfast.cli.backup.BatchFile.Frame;
+import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
+import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
+import io.holdfast.cli.backup.Snapshot.Range;
+import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.declare.DeclarationText;
+import io.holdfast.cli.declare.Declarations;
+import io.holdfast.cli.declare.Declarations.Name;
+import io.holdfast.client.Binding;
+import io.holdfast.client.Binding.DestinationType;
+import io.holdfast.client.Exchange;
+import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.node.config.ConfigException;
+import io.holdfast.subject.SubjectFilter;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The state of a cluster at a time between two backups: all of the earlier backup, and the records and new topics that the later one has
+ * from before that time. Positions stay those of the earlier backup, so each input that counts as done has its results.
+ */
+final class PointInTime {
+    private final BackupFolder folder;
+    private final Snapshot earlier;
+    private final Snapshot later;
+    private final Instant at;
+    private final Progress progress = new Progress("searching for the time", 0);
+    /** The topics of the earlier backup that existed at the time, by name. */
+    private final Map<String, TopicPart> kept = new LinkedHashMap<>();
+    /** The topics that only the later backup has, by name. */
+    private final Map<String, TopicPart> added = new LinkedHashMap<>();
+
+    private PointInTime(BackupFolder folder, Snapshot earlier, Snapshot later, Instant at) {
+        this.folder = folder;
+        this.earlier = earlier;
+        this.later = later;
+        this.at = at;
+    }
+
+    /**
+     * Says on standard error which records no backup has.
+     *
+     * @param isWanted by name. The records of other topics are not read
+     */
+    static RestoreChoice choose(BackupFolder folder, Instant at, Predicate<String> isWanted) throws IOException {
+        Snapshot later = null;
+        for (String id : Lists.reverse(folder.ids())) {
+            Snapshot one = folder.read(id);
+            if (one.instant().equals(at)) {
+                return RestoreChoice.of(one);
+            }
+            if (one.instant().isBefore(at)) {
+                if (later == null) {
+                    throw new ConfigException("name a time before " + one.time() + ", the time of the last backup");
+                }
+                Snapshot state = new PointInTime(folder, one, later, at).state(isWanted);
+                return RestoreChoice.of(state, state, List.of(one, later));
+            }
+            later = one;
+        }
+        Snapshot first = Objects.requireNonNull(later, "there are no backups");
+        return RestoreChoice.of(
+                new PointInTime(folder, withoutTopics(first), first, at).state(isWanted), null, List.of(first));
+    }
+
+    /** Stands for the earlier backup if there is none. */
+    private static Snapshot withoutTopics(Snapshot first) {
+        return new Snapshot(
+                first.time(),
+                List.of(),
+                List.of(),
+                first.consumerGroups(),
+                null,
+                Map.of(),
+                first.namespaces(),
+                null,
+                null,
+                null,
+                first.partial());
+    }
+
+    private Snapshot state(Predicate<String> isWanted) throws IOException {
+        chooseTopics(isWanted);
+        List<QueueGroupPart> groups = new ArrayList<>();
+        earlier.queueGroups().stream()
+                .filter(group -> kept.containsKey(group.topic()))
+                .forEach(groups::add);
+        List<QueueGroupPart> newGroups = later.queueGroups().stream()
+                .filter(group -> added.containsKey(group.topic()))
+                .map(this::atStart)
+                .toList();
+        groups.addAll(newGroups);
+        Map<String, byte[]> projects = new LinkedHashMap<>(projects(earlier, kept));
+        projects.putAll(projects(later, added));
+        List<GroupSnapshotPart> snapshots = earlier.groupSnapshots();
+        return new Snapshot(
+                earlier.time(),
+                Stream.concat(kept.values().stream().map(this::withoutMovedSubjects), added.values().stream())
+                        .toList(),
+                groups,
+                earlier.consumerGroups().stream().map(this::onKeptTopics).toList(),
+                snapshots == null
+                        ? null
+                        : snapshots.stream()
+                                .filter(one -> kept.containsKey(one.topic()))
+                                .toList(),
+                Maps.filterKeys(earlier.scheduled(), kept::containsKey),
+                declarations(newGroups),
+                projects,
+                earlier.sessions(),
+                earlier.retained(),
+                earlier.partial() || later.partial());
+    }
+
+    private void chooseTopics(Predicate<String> isWanted) throws IOException {
+        Map<Long, TopicPart> ofEarlier = Maps.uniqueIndex(earlier.topics(), TopicPart::topicId);
+        Map<Long, TopicPart> ofLater = Maps.uniqueIndex(later.topics(), TopicPart::topicId);
+        Set<String> earlierNames =
+                earlier.topics().stream().map(TopicPart::name).collect(Collectors.toSet());
+        for (TopicPart topic : later.topics()) {
+            if (!ofEarlier.containsKey(topic.topicId()) && isWanted.test(topic.name())) {
+                TopicPart then = with(topic, topic.settings(), ranges(List.of(), topic));
+                if (then.records() > 0 || !earlierNames.contains(topic.name())) {
+                    added.put(topic.name(), then);
+                }
+            }
+        }
+        for (TopicPart topic : earlier.topics()) {
+            String name = topic.name();
+            TopicPart after = ofLater.get(topic.topicId());
+            if (added.containsKey(name)) {
+                continue;
+            }
+            kept.put(name, after != null && isWanted.test(name) ? continued(topic, after) : topic);
+            if (after == null && isWanted.test(name)) {
+                Output.error("topic " + name + " has only its records up to " + earlier.time()
+                        + ": the next backup does not have it");
+            }
+        }
+    }
+
+    /** The topic keeps its earlier settings, because a later change may be the mistake that the restore takes back. */
+    private TopicPart continued(TopicPart before, TopicPart after) throws IOException {
+        List<Range> ranges = ranges(before.partitions(), after);
+        int count = before.partitions().size();
+        boolean hasGrown = ranges.stream().skip(count).anyMatch(range -> range.end() > range.start());
+        return hasGrown
+                ? new TopicPart(
+                        before.name(),
+                        before.topicId(),
+                        before.settings().deepCopy().put("partitions", ranges.size()),
+                        ranges,
+                        after.keys(),
+                        before.deadLetters())
+                : with(before, before.settings(), ranges.subList(0, count));
+    }
+
+    private List<Range> ranges(List<Range> before, TopicPart after) throws IOException {
+        List<Range> ranges = new ArrayList<>();
+        for (int p = 0; p < after.partitions().size(); p++) {
+            long start = after.partitions().get(p).start();
+            Range known = p < before.size() ? before.get(p) : new Range(start, start);
+            if (start > known.end()) {
+                Output.error("no backup has the offsets " + known.end() + " to " + (start - 1) + " of " + after.name()
+                        + "/" + p + ": they were written and deleted between two backups");
+            }
+            ranges.add(new Range(known.start(), endAtTime(after, p, known.end())));
+        }
+        return ranges;
+    }
+
+    private long endAtTime(TopicPart topic, int partition, long from) throws IOException {
+        long end = from;
+        try (PartitionBatches batches = new PartitionBatches(folder, List.of(topic), partition, from, Long.MAX_VALUE)) {
+            for (Frame frame = batches.next();
+                    frame != null && frame.appendMs() <= at.toEpochMilli();
+                    frame = batches.next()) {
+                end = frame.end();
+                progress.add(frame.recordCount(), frame.batch().remaining());
+            }
+        }
+        return end;
+    }
+
+    /** A subject has one home. A new topic may have taken it over. */
+    private TopicPart withoutMovedSubjects(TopicPart topic) {
+        ObjectNode settings = topic.settings().deepCopy();
+        if (settings.get("subjects") instanceof ArrayNode subjects
+                && !topic.name().equals(SubjectHomes.FALLBACK)) {
+            subjects.removeIf(subject -> added.values().stream()
+                    .filter(other -> !other.name().equals(SubjectHomes.FALLBACK))
+                    .flatMap(other -> other.settings().path("subjects").valueStream())
+                    .anyMatch(taken ->
+                            SubjectFilter.parse(taken.asText()).overlaps(SubjectFilter.parse(subject.asText()))));
+        }
+        return with(topic, settings, topic.partitions());
+    }
+
+    private static TopicPart with(TopicPart topic, ObjectNode settings, List<Range> ranges) {
+        return new TopicPart(topic.name(), topic.topicId(), settings, ranges, topic.keys(), topic.deadLetters());
+    }
+
+    private QueueGroupPart atStart(QueueGroupPart group) {
+        List<Long> starts = Objects.requireNonNull(added.get(group.topic())).partitions().stream()
+                .map(Range::start)
+                .toList();
+        return new QueueGroupPart(group.topic(), group.name(), group.settings(), starts, null, group.queue());
+    }
+
+    private ConsumerGroupPart onKeptTopics(ConsumerGroupPart group) {
+        return new ConsumerGroupPart(
+                group.name(),
+                group.settings(),
+                group.committed().stream()
+                        .filter(one -> kept.containsKey(one.topic()))
+                        .toList());
+    }
+
+    private static Map<String, byte[]> projects(Snapshot backup, Map<String, TopicPart> topics) {
+        Map<String, byte[]> entries = backup.projects();
+        return entries == null ? Map.of() : Maps.filterKeys(entries, key -> topics.containsKey(key.split("/", 2)[0]));
+    }
+
+    /** Those of the earlier backup, and the queues of new topics with their bindings and exchanges. */
+    private ObjectNode declarations(List<QueueGroupPart> newGroups) {
+        Declarations all = declarations(earlier);
+        Declarations after = declarations(later);
+        Set<Name> queues = newGroups.stream()
+                .map(QueueGroupPart::queue)
+                .filter(Objects::nonNull)
+                .map(queue -> new Name(queue.namespace(), queue.name()))
+                .collect(Collectors.toSet());
+        Predicate<Binding> isNew = binding ->
+                binding.destinationType() == DestinationType.QUEUE && queues.contains(Name.destination(binding));
+        all.queues().keySet().removeAll(queues);
+        all.bindings().removeIf(isNew);
+        Maps.filterKeys(after.queues(), queues::contains).values().forEach(all::add);
+        for (Binding binding : after.bindings().stream().filter(isNew).toList()) {
+            all.add(binding);
+            Exchange source = after.exchanges().get(Name.source(binding));
+            if (source != null) { // or it is a standard exchange
+                all.exchanges().putIfAbsent(Name.of(source), source);
+            }
+        }
+        return DeclarationText.json(all);
+    }
+
+    private static Declarations declarations(Snapshot backup) {
+        Declarations all = Declarations.none();
+        ObjectNode namespaces = backup.namespaces();
+        if (namespaces != null) {
+            DeclarationText.read(namespaces, "the backup of " + backup.time(), all);
+        }
+        return all;
+    }
+}

@@ -1,0 +1,279 @@
+package io.holdfast.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Position;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueDeclaration;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
+import io.holdfast.node.Node;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Restores of a chosen time or backup, and into a cluster that differs from the one of the backup. */
+class ChosenRestoreTest {
+    private static Node node;
+    private static HoldfastClient client;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        node = OneNode.start(data, OneNode.newHost());
+        client = HoldfastClient.connect(node.address());
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        client.close();
+        node.close();
+    }
+
+    @AfterEach
+    void clear() {
+        client.exchanges()
+                .queues("/")
+                .forEach(queue ->
+                        client.exchanges().deleteQueue("/", queue.declaration().name(), false, false));
+        client.topics().list().forEach(topic -> client.topics().delete(topic.name()));
+    }
+
+    @Test
+    void shouldGoBackBeforeTrimsDeletionsAndChangesOfSettings() {
+        List.of("trimmed", "deleted", "replaced").forEach(name -> create(name, "a", "b"));
+        send(record("trimmed", "later").withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
+        backup("create");
+        write("trimmed", "lost", "c");
+        Instant at = moment();
+        write("trimmed", "too late");
+        client.topics().trim(TopicPartition.of("trimmed", 0), 3);
+        client.topics().update("trimmed", config -> config.partitions(2).retainFor(Duration.ofHours(1)));
+        List.of("deleted", "replaced").forEach(client.topics()::delete);
+        create("replaced", "x");
+        backup("create");
+        clear();
+
+        assertThat(backup("restore", "--at=" + at).err()).contains("no backup has the offsets 2 to 2 of trimmed/0");
+
+        assertThat(values("trimmed")).containsExactly("a", "b", "c");
+        assertThat(client.topics().get("trimmed").config())
+                .isEqualTo(client.topics().get("deleted").config());
+        assertThat(client.schedules().list("trimmed", "", 10).records()).hasSize(1);
+        assertThat(values("deleted")).containsExactly("a", "b");
+        assertThat(values("replaced")).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldNotGiveANewQueueThePositionOfTheOneThatItReplaced() {
+        client.exchanges().declare(QueueDeclaration.of("jobs"));
+        String group = client.exchanges().queues("/").get(0).group();
+        write("jobs", "a", "b");
+        client.queueGroups().seek("jobs", group, List.of(0), Position.latest());
+        backup("create");
+        clear();
+        List.of("jobs", "more").forEach(name -> client.exchanges().declare(QueueDeclaration.of(name)));
+        write("jobs", "x");
+        Instant at = moment();
+        backup("create");
+        clear();
+
+        backup("restore", "--at=" + at);
+
+        assertThat(client.exchanges().queues("/")).hasSize(2);
+        assertThat(client.queueGroups()
+                        .describe("jobs", group)
+                        .partitions()
+                        .get(0)
+                        .floor())
+                .isZero();
+        assertThat(values("jobs")).containsExactly("x");
+    }
+
+    @Test
+    void shouldLeaveASubjectToTheTopicThatTookItOver() {
+        client.topics()
+                .create("old", TopicConfig.builder().subjects("a.>", "b.>").build());
+        backup("create");
+        client.topics().update("old", config -> config.subjects("b.>"));
+        client.topics().create("new", TopicConfig.builder().subjects("a.*").build());
+        Instant at = moment();
+        backup("create");
+        clear();
+
+        backup("restore", "--at=" + at);
+
+        assertThat(client.topics().get("old").config().subjects()).containsExactly("b.>");
+        assertThat(client.topics().get("new").config().subjects()).containsExactly("a.*");
+    }
+
+    @Test
+    void shouldRestoreAListedBackupAlthoughALaterOneIsDamaged() throws IOException {
+        create("t", "a");
+        backup("create");
+        write("t", "b");
+        backup("create");
+        List<String> listed = CommandRun.output("backup", "list", folder.toString(), "-o", "json")
+                .lines()
+                .toList();
+        String first = new ObjectMapper().readTree(listed.get(0)).get("time").asText();
+        String second = new ObjectMapper().readTree(listed.get(1)).get("id").asText();
+        backup("restore", "--at=" + first, "--topic=t=then");
+        Files.writeString(folder.resolve("backups/" + second + ".json"), "{");
+
+        assertThat(CommandRun.of("backup", "verify", folder.toString()).code()).isOne();
+        CommandRun.output("backup", "verify", folder.toString(), "--backup=" + first);
+        backup("restore", "--backup=" + first, "--topic=t=copy");
+
+        assertThat(values("copy")).containsExactly("a").isEqualTo(values("then"));
+    }
+
+    @Test
+    void shouldFindWhatARestoreRefusesBeforeItChangesAnything() throws IOException {
+        create("t", "a");
+        client.queueGroups()
+                .create("t", "g", QueueGroupConfig.builder().failuresMax(77).build());
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "failures-max", "unknown-setting");
+
+        assertThat(CommandRun.of("backup", "verify", folder.toString()).code()).isOne();
+        assertThat(run("backup", "restore", folder.toString()).err()).contains("unknown-setting");
+        assertThat(client.topics().list()).isEmpty();
+    }
+
+    @Test
+    void shouldRestoreIntoFewerNodesAndAboveALoweredMessageSize() throws IOException {
+        client.topics()
+                .create("t", TopicConfig.builder().maxMessageBytes(2_000_000).build());
+        send(record("t", "x".repeat(1_500_000)).withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
+        TopicConfig lowered = client.topics()
+                .update("t", config -> config.maxMessageBytes(10_000))
+                .config();
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "\"replicas\" : 1", "\"replicas\" : 3");
+
+        assertThat(backup("restore").err()).contains("gets 1 of its 3 replicas");
+
+        assertThat(client.topics().get("t").config()).isEqualTo(lowered);
+        assertThat(client.schedules().list("t", "", 10).records()).hasSize(1);
+    }
+
+    @Test
+    void shouldResumeAfterNewRecordsButNotInAnotherTopic() {
+        create("t", "a", "b");
+        backup("create");
+        backup("restore", "--topic=t=copy");
+        write("copy", "new");
+        create("other", "x");
+
+        backup("restore", "--topic=t=copy", "--resume");
+        assertThat(run("backup", "restore", folder.toString(), "--topic=t=other", "--resume")
+                        .err())
+                .contains("not from this backup");
+
+        assertThat(values("copy")).containsExactly("a", "b", "new");
+        assertThat(values("other")).containsExactly("x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldKeepOffsetsAndTimesOfSingleRecordsOnANodeWithSmallLimits(int level, @TempDir Path data)
+            throws Exception {
+        create("t");
+        TopicPartition partition = TopicPartition.of("t", 0);
+        long end = client.backups()
+                .restore(
+                        partition,
+                        3,
+                        LongStream.range(0, 8192)
+                                .mapToObj(i -> StoredRestore.batch(5 + i + i / 3000, 1000 + i / 2000))
+                                .toList());
+        client.backups().skip(partition, end, 5_000_000_000L, 0);
+        write("t", "last");
+        backup("create");
+
+        try (Node small = OneNode.start(
+                        FixturesTest.unzip(data, level, "ratis-stopped"),
+                        OneNode.newHost(),
+                        "partitions.engine=ratis",
+                        "limits.batch-size=64KiB",
+                        "limits.record-size=32KiB");
+                HoldfastClient restored = HoldfastClient.connect(small.address())) {
+            CommandRun.output("backup", "restore", folder.toString(), "-a", small.address());
+
+            assertThat(StoredRestore.places(restored, "t"))
+                    .hasSize(8193)
+                    .contains("8198 at 1004")
+                    .isEqualTo(StoredRestore.places(client, "t"));
+        }
+    }
+
+    /** A time after all earlier changes, and before all later ones. */
+    private static Instant moment() {
+        long now = System.currentTimeMillis();
+        while (System.currentTimeMillis() <= now + 1) {
+            Thread.onSpinWait();
+        }
+        return Instant.ofEpochMilli(now + 1);
+    }
+
+    private static void create(String topic, String... values) {
+        client.topics().create(topic, 1, 1);
+        write(topic, values);
+    }
+
+    private static void write(String topic, String... values) {
+        Stream.of(values).forEach(value -> send(record(topic, value)));
+    }
+
+    private static void send(ProducerRecord record) {
+        try (Producer producer = client.newProducer()) {
+            producer.send(record).join();
+        }
+    }
+
+    private static ProducerRecord record(String topic, String value) {
+        return ProducerRecord.of(topic, null, value.getBytes(UTF_8));
+    }
+
+    private static List<String> values(String topic) {
+        return StoredState.values(client, topic);
+    }
+
+    private CommandRun backup(String command, String... options) {
+        return succeed(Stream.concat(Stream.of("backup", command, folder.toString()), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private static CommandRun succeed(String... arguments) {
+        CommandRun run = run(arguments);
+        assertThat(run.code()).as(run.err()).isZero();
+        return run;
+    }
+
+    private static CommandRun run(String... arguments) {
+        return CommandRun.of(Stream.concat(Stream.of(arguments), Stream.of("-a", node.address()))
+                .toArray(String[]::new));
+    }
+}
