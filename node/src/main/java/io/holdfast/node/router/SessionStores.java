@@ -69,7 +69,12 @@ final class SessionStores {
             inTopic.accept(known);
         });
         writes.add(topic, message.subject(), stored, null, result::complete);
-        return hasQueues ? CompletableFuture.allOf(done, toQueues(message)) : done;
+        if (!hasQueues) {
+            return done;
+        }
+        // If both fail, the refusal of the topic counts: a caller may ignore that of a queue that overflows.
+        CompletableFuture<Void> queued = toQueues(message);
+        return queued.exceptionally(later -> null).thenCompose(ok -> done).thenCompose(ok -> queued);
     }
 
     /** @throws Refusal if the node has not started its broker yet */
