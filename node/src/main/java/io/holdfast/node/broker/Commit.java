@@ -118,9 +118,7 @@ final class Commit {
         for (int i = 0; i < messages.size(); i++) {
             int message = i;
             List<Copy> copies = messages.get(i).stream().filter(which).toList();
-            CompletableFuture<Fate> fate = new CompletableFuture<>();
-            sent.add(fate.thenApply(known -> note(message, known)));
-            line.add(() -> courier.send(() -> CompletableFuture.completedFuture(copies), fate));
+            sent.add(courier.send(line, copies).thenApply(known -> note(message, known)));
         }
         return GrpcFutures.all(sent);
     }

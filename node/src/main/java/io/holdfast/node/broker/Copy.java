@@ -46,6 +46,11 @@ sealed interface Copy {
             return !result.hasError() && isForUnknownReaders() ? Fate.GONE : Fate.of(result);
         }
 
+        /** For a copy that may be sent again: a full queue must not send a dead letter of its own for each attempt. */
+        Logged withoutOverflow() {
+            return new Logged(topic, subject, record, scheduled, null);
+        }
+
         /** The limit for a client's message. The leader allows a node more. */
         int bytesMax(MetadataImage image, Limits limits) {
             boolean isQueued = image.namespaces().isQueue(topic.getName())

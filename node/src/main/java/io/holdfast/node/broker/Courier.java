@@ -39,6 +39,20 @@ final class Courier {
         this.timer = timer;
     }
 
+    /** Sends the copies of a message after the messages that wait in the line. Completes when each copy has its fate. */
+    CompletableFuture<Fate> send(Line line, List<Copy> copies) {
+        CompletableFuture<Fate> fate = new CompletableFuture<>();
+        line.add(() -> send(() -> CompletableFuture.completedFuture(copies), fate));
+        return fate;
+    }
+
+    /** Null unless messages wait in the line, or their destinations are behind. */
+    @Nullable
+    CompletableFuture<Void> pause(Line line) {
+        CompletableFuture<Void> behind = line.whenEmpty();
+        return behind == null ? pause() : behind;
+    }
+
     /**
      * Waits for memory if necessary, since the copies of one message can exceed all that the node has.
      *
@@ -64,7 +78,7 @@ final class Courier {
 
     /** See {@link BrokerChannel#pause}. */
     @Nullable
-    CompletableFuture<Void> pause() {
+    private CompletableFuture<Void> pause() {
         CompletableFuture<Void> forTopics = topics.pause();
         CompletableFuture<Void> behind = forAnswers;
         if (behind == null || behind.isDone()) {

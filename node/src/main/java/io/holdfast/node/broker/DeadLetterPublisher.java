@@ -179,11 +179,8 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                 : "live";
     }
 
-    /** A full queue must not send a further dead letter of its own for each attempt. */
     private static Copy withoutOverflow(Copy copy) {
-        return copy instanceof Copy.Logged logged
-                ? new Copy.Logged(logged.topic(), logged.subject(), logged.record(), logged.scheduled(), null)
-                : copy;
+        return copy instanceof Copy.Logged logged ? logged.withoutOverflow() : copy;
     }
 
     /** An invalid letter would be as invalid in each further attempt. */

@@ -65,8 +65,7 @@ final class Publisher {
     /** See {@link BrokerChannel#pause}. */
     @Nullable
     CompletableFuture<Void> pause() {
-        CompletableFuture<Void> behind = line.whenEmpty();
-        return behind == null ? courier.pause() : behind;
+        return courier.pause(line);
     }
 
     /** Completes when the messages so far have their results. It never fails. */

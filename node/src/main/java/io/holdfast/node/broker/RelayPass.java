@@ -150,24 +150,17 @@ final class RelayPass {
     /** A copy for a logged queue that is full or silent is no dead letter and no loss: a later pass repeats it. */
     private CompletableFuture<Fate> send(Copy copy, long offset) {
         if (!(copy instanceof Copy.Logged logged)) {
-            return send(copy);
+            return courier.send(line, List.of(copy));
         }
-        return send(new Copy.Logged(logged.topic(), null, logged.record(), logged.scheduled(), null))
-                .thenApply(fate -> {
-                    if (fate.published != Published.NOT_STORED || fate == Fate.UNFIT) {
-                        return fate;
-                    }
-                    misses.merge(
-                            logged.topic().getTopicId(),
-                            new Miss(logged.topic().getName(), offset, fate == Fate.NO_ROOM),
-                            (one, other) -> one.offset < other.offset ? one : other);
-                    return Fate.GONE;
-                });
-    }
-
-    private CompletableFuture<Fate> send(Copy copy) {
-        CompletableFuture<Fate> fate = new CompletableFuture<>();
-        line.add(() -> courier.send(() -> CompletableFuture.completedFuture(List.of(copy)), fate));
-        return fate;
+        return courier.send(line, List.of(logged.withoutOverflow())).thenApply(fate -> {
+            if (fate.published != Published.NOT_STORED || fate == Fate.UNFIT) {
+                return fate;
+            }
+            misses.merge(
+                    logged.topic().getTopicId(),
+                    new Miss(logged.topic().getName(), offset, fate == Fate.NO_ROOM),
+                    (one, other) -> one.offset < other.offset ? one : other);
+            return Fate.GONE;
+        });
     }
 }

@@ -52,7 +52,7 @@ final class SubjectQueues implements BoundQueues {
 
         @Override
         public CompletableFuture<Void> send(LiveMessage message) {
-            CompletableFuture<Fate> fate = new CompletableFuture<>();
+
             List<Copy> copies;
             try {
                 copies = new ArrayList<>(routes.copies(message));
@@ -63,8 +63,7 @@ final class SubjectQueues implements BoundQueues {
             boolean isTooLarge = copies.removeIf(copy -> copy instanceof Copy.Logged logged
                     && message.record().sizeInBytes()
                             > logged.bytesMax(parts.node().state().image(), limits));
-            line.add(() -> courier.send(() -> CompletableFuture.completedFuture(copies), fate));
-            return fate.thenAccept(known -> check(isTooLarge ? known.and(Fate.UNFIT) : known));
+            return courier.send(line, copies).thenAccept(known -> check(isTooLarge ? known.and(Fate.UNFIT) : known));
         }
 
         private void check(Fate fate) {
@@ -85,8 +84,7 @@ final class SubjectQueues implements BoundQueues {
 
         @Override
         public @Nullable CompletableFuture<Void> pause() {
-            CompletableFuture<Void> behind = line.whenEmpty();
-            return behind == null ? courier.pause() : behind;
+            return courier.pause(line);
         }
     }
 }
