@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -211,12 +212,10 @@ final class TopicCommand implements Runnable {
         try (HoldfastClient client = connect.connect()) {
             if (plan) {
                 int partitions = client.topics().get(topic).config().partitions();
-                List<Long> starts = client.topics().offsets(topic, Position.earliest());
-                List<Long> ends = client.topics().offsets(topic, Position.latest());
-                long records = 0;
-                for (int p = 0; p < partitions; p++) {
-                    records += ends.get(p) - starts.get(p);
-                }
+                List<TopicPartition> all = IntStream.range(0, partitions)
+                        .mapToObj(p -> TopicPartition.of(topic, p))
+                        .toList();
+                long records = client.topics().countBefore(all, Position.latest());
                 Output.line("would delete " + topic + ": " + partitions + " partitions, " + records + " records");
             } else {
                 client.topics().delete(topic);
@@ -238,9 +237,9 @@ final class TopicCommand implements Runnable {
             @Option(names = "--plan", description = "Only print what would change.") boolean plan) {
         try (HoldfastClient client = connect.connect()) {
             if (plan) {
-                List<Long> starts = client.topics().offsets(topic, Position.earliest());
-                Output.line("would trim " + Math.max(0, offset - starts.get(partition)) + " records of " + topic + "/"
-                        + partition);
+                long count = client.topics()
+                        .countBefore(List.of(TopicPartition.of(topic, partition)), Position.offset(offset));
+                Output.line("would trim " + count + " records of " + topic + "/" + partition);
             } else {
                 Output.line(topic + "/" + partition + " starts at "
                         + client.topics().trim(TopicPartition.of(topic, partition), offset));

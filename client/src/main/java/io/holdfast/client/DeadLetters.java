@@ -248,7 +248,7 @@ public final class DeadLetters {
     /** How many dead letters there are, including those that were redriven. */
     public long count() {
         TopicPartition partition = partition();
-        return partition == null ? 0 : end(partition) - topics.offset(partition, Position.earliest());
+        return partition == null ? 0 : topics.countBefore(List.of(partition), Position.latest());
     }
 
     /** Deletes all dead letters and returns how many there were. This cannot be undone. */
@@ -257,10 +257,10 @@ public final class DeadLetters {
         if (partition == null) {
             return 0;
         }
-        long start = topics.offset(partition, Position.earliest());
         long end = end(partition);
+        long count = topics.countBefore(List.of(partition), Position.offset(end));
         topics.trim(partition, end);
-        return end - start;
+        return count;
     }
 
     private long end(TopicPartition partition) {

@@ -7,6 +7,7 @@ import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.PartitionOffset;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns positions into offsets. Blocks. Thread-safe. */
@@ -22,6 +23,20 @@ final class OffsetLookup {
 
     /** One offset for each partition, in order. */
     List<Long> offsets(List<TopicPartition> partitions, Position at) {
+        return lookUp(partitions, at).stream().map(PartitionOffset::getOffset).toList();
+    }
+
+    /** How many offsets before a position the logs have together, without those that were skipped. */
+    long countBefore(List<TopicPartition> partitions, Position at) {
+        List<Long> starts = offsets(partitions, Position.earliest());
+        List<PartitionOffset> ends = lookUp(partitions, at);
+        return IntStream.range(0, ends.size())
+                .mapToLong(
+                        i -> Math.max(0, ends.get(i).getOffset() - ends.get(i).getSkippedBefore() - starts.get(i)))
+                .sum();
+    }
+
+    private List<PartitionOffset> lookUp(List<TopicPartition> partitions, Position at) {
         LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
                 .setAt(CommonMessages.toProto(at))
                 .addAllPartitions(
@@ -34,7 +49,7 @@ final class OffsetLookup {
                     .getOffsetsList();
             HoldfastException failure = failure(found);
             if (failure == null) {
-                return found.stream().map(PartitionOffset::getOffset).toList();
+                return found;
             }
             long elapsed = System.nanoTime() - started;
             boolean behind = failure.reason() == ErrorReason.PARTITION_NOT_FOUND

@@ -239,4 +239,9 @@ public final class TopicAdmin {
     public long offset(TopicPartition partition, Position at) {
         return lookup.offset(partition, at);
     }
+
+    /** How many records these partitions have before a position. Aborted and compacted records count; offsets that a recovery skipped do not. */
+    public long countBefore(List<TopicPartition> partitions, Position at) {
+        return lookup.countBefore(partitions, at);
+    }
 }

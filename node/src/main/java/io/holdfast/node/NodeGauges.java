@@ -66,6 +66,6 @@ final class NodeGauges {
     /** The offsets that an open transaction keeps from readers. */
     private static long stableOffsetLag(PartitionReplica replica) {
         long highWatermark = replica.highWatermark(); // first, so that appends in between do not count
-        return Math.max(0, highWatermark - replica.stableOffset());
+        return replica.log().skipped().used(replica.stableOffset(), highWatermark);
     }
 }

@@ -10,6 +10,10 @@ public interface ReadableLog {
 
     long startOffset();
 
+    default SkippedOffsets skipped() {
+        return SkippedOffsets.NONE;
+    }
+
     /** The offset after the last record before this offset that exists, or the start of the log. */
     long recordsEnd(long untilOffset);
 

@@ -2,6 +2,7 @@ package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.CompactionState;
 import io.holdfast.internal.v1.PartitionCheckpoint;
@@ -33,6 +34,7 @@ final class HibernatedLog implements Closeable {
     private final CheckpointRows rows;
     private final long rowsGeneration;
     private final CompactionState compaction;
+    private final SkippedOffsets skipped;
     private final long stableOffset;
     private final long recordsEnd;
     /** Tables that stay in memory, by table id. Guarded by itself. */
@@ -54,6 +56,7 @@ final class HibernatedLog implements Closeable {
         this.appliedIndex = stored == null ? 0 : stored.getAppliedIndex();
         this.checkpoint = stored == null ? LogCheckpoint.EMPTY : CheckpointRows.toLog(stored);
         this.compaction = stored == null ? CompactionState.getDefaultInstance() : stored.getCompaction();
+        this.skipped = stored == null ? SkippedOffsets.NONE : SkippedOffsets.of(stored.getSkippedList());
         this.rowsGeneration = stored == null ? 0 : stored.getRowsGeneration();
         this.recordsEnd = stored != null && stored.hasRecordsEnd() ? stored.getRecordsEnd() : checkpoint.nextOffset();
         this.stableOffset =
@@ -112,6 +115,10 @@ final class HibernatedLog implements Closeable {
     /** How far the log has been compacted. */
     CompactionState compaction() {
         return compaction;
+    }
+
+    SkippedOffsets skipped() {
+        return skipped;
     }
 
     /** The stored rows of a component. */

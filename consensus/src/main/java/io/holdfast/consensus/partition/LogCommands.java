@@ -83,16 +83,11 @@ public final class LogCommands {
             long firstOffset,
             long appendMs,
             List<RestoredBatches.Placed> batches,
-            boolean indexesTimestamps) {
+            boolean isThirdLevel) {
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(
-                                replica.writes().encoder(),
-                                skipFrom,
-                                firstOffset,
-                                appendMs,
-                                batches,
-                                indexesTimestamps)))
+                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches, isThirdLevel)))
                 .thenApply(RestoredBatches::end);
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.consensus.partition;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.component.ReplicatedTable;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.raft.CheckpointSource;
 import io.holdfast.consensus.raft.EntryId;
@@ -353,6 +354,10 @@ final class PartitionMachine extends GroupMachine {
     /** Compaction has covered the records below this offset. Any thread; takes no lock. */
     long compactedTo() {
         return state().compaction().getCompactedTo();
+    }
+
+    SkippedOffsets skipped() {
+        return state().skipped();
     }
 
     /**

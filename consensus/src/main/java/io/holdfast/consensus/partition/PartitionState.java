@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.compaction.Compactions;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ReplicatedTable;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.producer.ProducerTable;
@@ -55,6 +56,7 @@ final class PartitionState {
     private long nowMs;
     private SplitState split;
     private volatile CompactionState compaction;
+    private volatile SkippedOffsets skipped;
 
     /** Loads the state that was stored with a checkpoint. A partition without a checkpoint passes the default instance. */
     PartitionState(PartitionCheckpoint checkpoint, CheckpointRows rows) throws IOException {
@@ -74,6 +76,8 @@ final class PartitionState {
         nowMs = checkpoint.getNowMs();
         split = checkpoint.getSplit();
         compaction = checkpoint.getCompaction();
+        skipped = SkippedOffsets.of(checkpoint.getSkippedList());
+        table(QueueTable.TYPE).setSkipped(skipped);
         admission.setKeysVersion(split.getVersion());
     }
 
@@ -97,6 +101,7 @@ final class PartitionState {
                 .setNowMs(nowMs)
                 .setRowsGeneration(rowsGeneration)
                 .setSplit(split)
+                .addAllSkipped(skipped.bounds())
                 .setCompaction(compaction);
         long stable = stableOffset(checkpoint.getNextOffset());
         if (stable < checkpoint.getNextOffset()) {
@@ -200,7 +205,9 @@ final class PartitionState {
 
     private void append(FrameId id, AppendCommand append, PartitionLog log, PartitionReply.Builder reply)
             throws IOException {
-        if (append.hasSkipFrom()) {
+        if (append.getStoresGap()) {
+            skip(log, append.getSkipFrom(), append.getBeginOffset());
+        } else if (append.hasSkipFrom()) {
             log.skip(append.getSkipFrom(), append.getBeginOffset());
         } else if (append.hasBeginOffset()) {
             log.begin(append.getBeginOffset());
@@ -232,6 +239,15 @@ final class PartitionState {
         admission.flush(nowMs);
         if (position > 0) {
             log.apply(id, entryMs, accepted);
+        }
+    }
+
+    /** Continues a log that ends at {@code from} at {@code to}. The offsets in between do not count as records. */
+    private void skip(PartitionLog log, long from, long to) {
+        if (log.nextOffset() == from && to > from) {
+            log.skip(from, to);
+            skipped = skipped.with(from, to);
+            table(QueueTable.TYPE).logSkipped(skipped);
         }
     }
 
@@ -281,6 +297,11 @@ final class PartitionState {
             throw new IllegalStateException("partitions have no table " + type.id());
         }
         return (T) table;
+    }
+
+    /** Any thread. */
+    SkippedOffsets skipped() {
+        return skipped;
     }
 
     /** How far the log has been compacted. */

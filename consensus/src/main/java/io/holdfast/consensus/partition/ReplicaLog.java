@@ -2,6 +2,7 @@ package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.ReadableLog;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.OffsetOutOfRangeException;
@@ -137,6 +138,11 @@ public final class ReplicaLog implements ReadableLog {
     @Override
     public long startOffset() {
         return replica.ask(open -> open.log().startOffset(), HibernatedLog::startOffset);
+    }
+
+    @Override
+    public SkippedOffsets skipped() {
+        return replica.ask(PartitionMachine::skipped, HibernatedLog::skipped);
     }
 
     @Override

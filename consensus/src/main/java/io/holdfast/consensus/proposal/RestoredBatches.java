@@ -30,17 +30,17 @@ public final class RestoredBatches {
             long firstOffset,
             long appendMs,
             List<Placed> batches,
-            boolean indexesTimestamps) {
+            boolean isThirdLevel) {
         AppendCommand.Builder append = AppendCommand.newBuilder().setBeginOffset(firstOffset);
         if (skipFrom != null) {
-            append.setSkipFrom(skipFrom);
+            append.setSkipFrom(skipFrom).setStoresGap(isThirdLevel);
         }
         ByteBuffer payload = ByteBuffer.allocate(
                 batches.stream().mapToInt(one -> one.bytes.remaining()).sum());
         long offset = firstOffset;
         for (Placed one : batches) {
             RecordBatch batch = new RecordBatch(one.bytes);
-            Terms terms = indexesTimestamps ? Terms.NONE.withTimestampOf(batch) : Terms.NONE;
+            Terms terms = isThirdLevel ? Terms.NONE.withTimestampOf(batch) : Terms.NONE;
             append.addBatches(new BatchAppend(one.bytes, null, terms.withExpectedOffset(offset))
                     .header().toBuilder()
                             .setRecordCount(batch.offsetCount())

@@ -10,7 +10,6 @@ import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.PartitionPurge;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
 
 /** Determines which records a purge would settle in a partition. One thread; reads from disk. */
 final class PurgePlanner {
@@ -30,28 +29,20 @@ final class PurgePlanner {
         failedUntilIndex = Math.max(0, appliedIndex);
     }
 
-    /**
-     * Counts the records. Call it under the lock that guards the state; the other methods need no lock.
-     *
-     * @param state null if the group has not started in this partition
-     * @param begin offset at which the group would start
-     */
-    void count(@Nullable QueueState state, long begin, long endOfLog, Matches matches) {
+    /** Counts the records. Call it under the lock that guards the state; the other methods need no lock. */
+    void count(QueueState state, long endOfLog, Matches matches) {
         plan.setPurgeId(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)).setBeforeOffset(endOfLog);
         QueuePurge all = QueuePurge.newBuilder()
                 .addAllPhases(phases)
                 .setFailedUntilMs(Long.MAX_VALUE)
                 .build();
-        if (state != null) {
-            for (StatusRange run : state.runs().within(state.floor(), endOfLog)) {
-                if (Purges.includes(all, run.status())) {
-                    count(run);
-                }
+        for (StatusRange run : state.runs().within(state.floor(), endOfLog)) {
+            if (Purges.includes(all, run.status())) {
+                count(run);
             }
         }
         if (phases.isEmpty()) {
-            matches.narrow(QueueState.orUnstarted(state, begin).untouched(0, endOfLog))
-                    .forEach(this::count);
+            matches.narrow(state.untouched(0, endOfLog)).forEach(this::count);
         }
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.consensus.queue;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.queue.state.StatusMap;
 import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.RunPhase;
@@ -76,7 +77,7 @@ public final class QueueViews {
         MatchSearch search = search(groupId);
         MatchSearch.Result searched = search == null ? null : search.result();
         return partition.ask(table -> {
-            QueueState state = QueueState.orUnstarted(table.state(groupId), floor);
+            QueueState state = table.stateOrUnstarted(groupId, floor);
             io.holdfast.v1.QueuePartition.Builder view = describe(table.state(groupId), now, floor);
             if (searched == null) {
                 view.setReady(view.getReady() + length(state.untouched(0, recordsEnd)));
@@ -111,7 +112,7 @@ public final class QueueViews {
     private void addRates(long groupId, io.holdfast.v1.QueuePartition.Builder view, double share) {
         long minuteAgo = partition.offsetAt(System.currentTimeMillis() - RATE_SECONDS * 1000);
         double settled = rates.perSecond(groupId);
-        double produced = share * Math.max(0, view.getEnd() - minuteAgo) / RATE_SECONDS;
+        double produced = share * partition.ask(QueueTable::skipped).used(minuteAgo, view.getEnd()) / RATE_SECONDS;
         view.setSettledPerSecond(settled).setProducedPerSecond(produced);
         long left = view.getReady() + view.getLeased() + view.getWaiting();
         if (left == 0) {
@@ -143,9 +144,9 @@ public final class QueueViews {
         MatchSearch search = search(groupId);
         MatchSearch.Result searched = search == null ? MatchSearch.Result.NONE : search.result();
         partition.ask(table -> {
-            long next = QueueState.orUnstarted(table.state(groupId), begin).next();
+            long next = table.stateOrUnstarted(groupId, begin).next();
             long end = searched.end(next, partition.stableOffset());
-            planner.count(table.state(groupId), begin, end, searched.matches());
+            planner.count(table.stateOrUnstarted(groupId, begin), end, searched.matches());
             return null;
         });
         return planner.read(records);
@@ -241,8 +242,7 @@ public final class QueueViews {
                 ofRecord,
                 offset,
                 before,
-                length(matches.narrow(
-                        QueueState.orUnstarted(table.state(groupId), offset).untouched(0, offset))),
+                length(matches.narrow(table.stateOrUnstarted(groupId, offset).untouched(0, offset))),
                 now,
                 partition.startOffset(),
                 partition.highWatermark(),

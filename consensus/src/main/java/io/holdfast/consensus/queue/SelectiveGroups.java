@@ -108,8 +108,8 @@ public final class SelectiveGroups {
     /** The first offset from the cursor on that the group may get. Matches do not count if a snapshot has settled them. */
     private long firstWanted(long groupId, Matches matches, long cursor) {
         long until = matches.until(cursor);
-        List<StatusRange> first = partition.ask(table -> matches.narrow(
-                QueueState.orUnstarted(table.state(groupId), cursor).untouched(cursor, until), 1));
+        List<StatusRange> first = partition.ask(
+                table -> matches.narrow(table.stateOrUnstarted(groupId, cursor).untouched(cursor, until), 1));
         return first.isEmpty() ? until : first.get(0).from();
     }
 

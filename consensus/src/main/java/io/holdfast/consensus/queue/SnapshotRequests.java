@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.queue.state.SettledOffsets;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueSaveSnapshot;
@@ -78,7 +79,7 @@ public final class SnapshotRequests {
         SettledOffsets left = saved.within(start, end);
         SnapshotPartition.Builder view = SnapshotPartition.newBuilder()
                 .setFloor(left.floor())
-                .setRecords(left.unsettled(end))
+                .setRecords(left.unsettled(end, partition.ask(QueueTable::skipped)))
                 .setIsTrimmed(saved.floor() < start);
         if (rangesMax != null) {
             view.setState(saved.longest(rangesMax).row().toByteString());

@@ -129,7 +129,7 @@ final class Sweep {
             return question.apply(
                     state != null
                             ? state
-                            : QueueState.orUnstarted(null, policy.start().in(partition)));
+                            : table.stateOrUnstarted(groupId, policy.start().in(partition)));
         });
     }
 

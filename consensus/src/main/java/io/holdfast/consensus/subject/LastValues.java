@@ -100,7 +100,7 @@ public final class LastValues {
         BoundedReads reads = new BoundedReads(log, limits.lastValuesScanWork());
         boolean isExact = selection.filters().stream().allMatch(SubjectFilter::isExact);
         long subjectsMax = isExact ? Set.copyOf(selection.filters()).size() : Long.MAX_VALUE;
-        long offsets = from.asOf() - Math.max(floor, log.startOffset());
+        long offsets = log.skipped().used(Math.max(floor, log.startOffset()), from.asOf());
         if (getsIndex && !isExact && offsets > limits.lastValuesScanWork() / BoundedReads.RECORD_WORK) {
             throw tooLong();
         }

@@ -193,6 +193,8 @@ final class ClusterReport {
                         .setTerm(replica.group().term())
                         .setLogStartOffset(replica.log().startOffset())
                         .setHighWatermark(replica.highWatermark())
+                        .setSkippedOffsets(
+                                replica.log().skipped().within(replica.log().startOffset(), replica.highWatermark()))
                         .setAppliedIndex(Math.max(0, replica.group().appliedIndex()))
                         .setCommittedIndex(Math.max(0, replica.group().committedIndex()))
                         .setBytesOnDisk(replica.log().bytesOnDisk());

@@ -68,7 +68,7 @@ public final class GroupLag {
     private static ConsumerGroupPartition complete(ConsumerGroupPartition partition, MeasureLagResponse facts) {
         // Records that are aborted or not committed yet are no work for the group.
         long end = facts.hasReadableEnd() ? Math.max(facts.getOffset(), facts.getReadableEnd()) : facts.getEnd();
-        long lag = end - facts.getOffset();
+        long lag = end - facts.getOffset() - facts.getSkippedAfter();
         ConsumerGroupPartition.Builder full = partition.toBuilder()
                 .setLogStartOffset(facts.getLogStartOffset())
                 .setEnd(end)

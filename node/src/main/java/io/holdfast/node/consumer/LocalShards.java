@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -110,10 +111,13 @@ final class LocalShards {
         long readable = replica.log().recordsEnd(replica.stableOffset());
         long end = replica.highWatermark();
         long offset = Math.max(start, Math.min(end, replica.log().offsetOf(request.getPosition())));
+        SkippedOffsets skipped = replica.log().skipped();
         MeasureLagResponse.Builder measured = MeasureLagResponse.newBuilder()
                 .setLogStartOffset(start)
                 .setEnd(end)
                 .setReadableEnd(readable)
+                .setSkippedBefore(skipped.within(start, offset))
+                .setSkippedAfter(skipped.within(offset, readable))
                 .setOffset(offset);
         if (offset < readable) {
             LogSlice slice = replica.log().read(offset, readable, 1);
@@ -122,7 +126,7 @@ final class LocalShards {
             }
         }
         long minuteAgo = replica.log().offsetAt(nowMs - TimeUnit.SECONDS.toMillis(RATE_SECONDS));
-        measured.setProducedPerSecond(Math.max(0, end - minuteAgo) / (double) RATE_SECONDS);
+        measured.setProducedPerSecond(skipped.used(minuteAgo, end) / (double) RATE_SECONDS);
         return measured.build();
     }
 }

@@ -178,7 +178,9 @@ public final class AppendValidator {
     /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
-        return leader(group).commands().restore(skipFrom, firstOffset, appendMs, batches, indexesTimestamps());
+        return leader(group)
+                .commands()
+                .restore(skipFrom, firstOffset, appendMs, batches, state.image().supports(FeatureLevel.THIRD));
     }
 
     /** Deletes the records before an offset from a partition that this node leads. Completes with the new start offset. */

@@ -258,12 +258,7 @@ public final class LogOperations {
                         PartitionReplica replica = reads.replica(group);
                         return replica.barrier()
                                 .thenApply(ok -> LookupOffsetsResponse.newBuilder()
-                                        .addOffsets(PartitionOffset.newBuilder()
-                                                .setPartition(partition)
-                                                .setOffset(reads.startOffset(
-                                                        replica,
-                                                        request.getAt(),
-                                                        Isolation.of(request.getUncommitted()))))
+                                        .addOffsets(offsetIn(replica, request).setPartition(partition))
                                         .build());
                     },
                     leader -> LogServiceGrpc.newFutureStub(leader).lookupOffsets(alone));
@@ -276,6 +271,13 @@ public final class LogOperations {
                         .setPartition(partition)
                         .setError(Errors.item(failure))
                         .build());
+    }
+
+    private PartitionOffset.Builder offsetIn(PartitionReplica replica, LookupOffsetsRequest request) {
+        long offset = reads.startOffset(replica, request.getAt(), Isolation.of(request.getUncommitted()));
+        return PartitionOffset.newBuilder()
+                .setOffset(offset)
+                .setSkippedBefore(replica.log().skipped().within(replica.log().startOffset(), offset));
     }
 
     /** Runs a read on the local replica if there is one, even if another node leads. */

@@ -171,7 +171,7 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         long begin = replica.log()
                 .offsetOf(Positions.start(group, replica.group().group().partition()));
         long from = Math.max(replica.log().startOffset(), Math.min(begin, end));
-        long records = Math.max(0, end - from);
+        long records = replica.log().skipped().used(from, end);
         return new Backlog(from, records, oldestMs(replica, from, records, before), 0, 0, 0);
     }
 

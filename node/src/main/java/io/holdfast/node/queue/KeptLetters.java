@@ -55,8 +55,9 @@ public final class KeptLetters {
                                     .build(),
                             LATEST,
                             fresh)
-                    .handle((facts, failure) ->
-                            failure == null ? facts.getEnd() - facts.getLogStartOffset() : Long.valueOf(UNKNOWN))
+                    .handle((facts, failure) -> failure == null
+                            ? facts.getEnd() - facts.getLogStartOffset() - facts.getSkippedBefore()
+                            : Long.valueOf(UNKNOWN))
                     .completeOnTimeout(UNKNOWN, PATIENCE_MS, TimeUnit.MILLISECONDS);
         } catch (Refusal deletedMeanwhile) {
             return CompletableFuture.completedFuture(0L);

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue.state;
 
 import io.holdfast.consensus.component.AppliedEntry;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.internal.v1.GrantedRange;
@@ -339,6 +340,11 @@ public final class QueueState {
     /** Passes over a record that was just appended, without making earlier ones ready. */
     void passOver(long offset) {
         progress.addGap(offset, offset + 1);
+    }
+
+    /** Passes over the offsets that the log has skipped. */
+    void passOver(SkippedOffsets skipped) {
+        skipped.ranges().forEach(range -> progress.addGap(range.from(), range.until()));
     }
 
     /** Passes over the records of an aborted transaction, so that they hold neither the floor nor the counts. */

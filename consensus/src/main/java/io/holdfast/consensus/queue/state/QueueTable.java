@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueClockRow;
@@ -48,6 +49,7 @@ public final class QueueTable implements ReplicatedTable {
 
     private final SnapshotStates snapshots = new SnapshotStates();
 
+    private SkippedOffsets skipped = SkippedOffsets.NONE;
     private long clockMs;
     private volatile long sealedGroupId;
 
@@ -93,7 +95,8 @@ public final class QueueTable implements ReplicatedTable {
             QueueOpen open = operation.getOpen();
             long start = Math.max(startOfLog, Math.min(endOfLog, open.getStartOffset()));
             states.computeIfAbsent(
-                    groupId, id -> new QueueState(id, start, open.getFirstDeadNumber(), open.getSelective()));
+                            groupId, id -> new QueueState(id, start, open.getFirstDeadNumber(), open.getSelective()))
+                    .passOver(skipped);
             return result.build();
         }
         QueueState state = states.get(groupId);
@@ -141,6 +144,7 @@ public final class QueueTable implements ReplicatedTable {
         } else {
             state.seek(Math.max(entry.logStart(), Math.min(entry.logEnd(), seek.getOffset())));
         }
+        state.passOver(skipped);
         if (seek.hasDeadNumbers()) {
             state.dead().takePlaceOf(seek.getDeadNumbers());
         }
@@ -160,6 +164,22 @@ public final class QueueTable implements ReplicatedTable {
     public void recordsAborted(long fromOffset, long untilOffset) {
         states.values().forEach(state -> state.aborted(fromOffset, untilOffset));
         dirty.addAll(states.keySet());
+    }
+
+    /** Sets the offsets that the log has skipped. Groups that start or seek pass over them. */
+    public void setSkipped(SkippedOffsets skipped) {
+        this.skipped = skipped;
+    }
+
+    /** Called when the log has skipped further offsets. */
+    public void logSkipped(SkippedOffsets all) {
+        skipped = all;
+        states.values().forEach(state -> state.passOver(all));
+        dirty.addAll(states.keySet());
+    }
+
+    public SkippedOffsets skipped() {
+        return skipped;
     }
 
     @Override
@@ -244,6 +264,16 @@ public final class QueueTable implements ReplicatedTable {
 
     public @Nullable QueueState state(long groupId) {
         return states.get(groupId);
+    }
+
+    /** For questions: the state of a group, or the one that it would have if it started at this offset. */
+    public QueueState stateOrUnstarted(long groupId, long startOffset) {
+        QueueState state = states.get(groupId);
+        if (state == null) {
+            state = new QueueState(groupId, startOffset, 0);
+            state.passOver(skipped);
+        }
+        return state;
     }
 
     public Collection<QueueState> states() {

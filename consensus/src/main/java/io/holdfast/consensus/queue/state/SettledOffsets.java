@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue.state;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.internal.v1.SettledOffsetsRow;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -113,10 +114,11 @@ public final class SettledOffsets {
     }
 
     /** @param endOfLog at least the end of the last settled range */
-    public long unsettled(long endOfLog) {
-        return endOfLog
-                - floor()
-                - ranges().stream().mapToLong(SettledOffsets::length).sum();
+    public long unsettled(long endOfLog, SkippedOffsets skipped) {
+        return skipped.used(floor(), endOfLog)
+                - ranges().stream()
+                        .mapToLong(range -> skipped.used(range.lowerEndpoint(), range.upperEndpoint()))
+                        .sum();
     }
 
     private static long length(Range<Long> range) {

@@ -199,26 +199,25 @@ public final class DeadLetterOperations {
                     + "' instead: the group has chosen it for its dead letters, and it can have other records too");
         }
         return range(context, letters)
-                .thenApply(range -> PlanDeadLetterPurgeResponse.newBuilder()
-                        .setHeader(headers.header())
-                        .setPlan(range)
-                        .setLetters(size(range))
-                        .build());
+                .thenCompose(range -> topics.count(context, letters, range)
+                        .thenApply(count -> PlanDeadLetterPurgeResponse.newBuilder()
+                                .setHeader(headers.header())
+                                .setPlan(range)
+                                .setLetters(count)
+                                .build()));
     }
 
     private CompletableFuture<PurgeDeadLettersResponse> purge(RequestContext context, PurgeDeadLettersRequest request) {
         DeadLetterRange plan = request.getPlan();
-        if (!request.hasPlan() || size(plan) < 0) {
+        if (!request.hasPlan() || plan.getBeforeOffset() - plan.getFromOffset() < 0) {
             throw Refusal.invalid("set plan to the plan of PlanDeadLetterPurge");
         }
-        return topics.trim(context, LetterTopic.own(request.getTopic(), request.getName()), plan)
-                .thenApply(ok -> PurgeDeadLettersResponse.newBuilder()
-                        .setHeader(headers.header())
-                        .setLetters(size(plan))
-                        .build());
-    }
-
-    private static long size(DeadLetterRange range) {
-        return range.getBeforeOffset() - range.getFromOffset();
+        LetterTopic letters = LetterTopic.own(request.getTopic(), request.getName());
+        return topics.count(context, letters, plan)
+                .thenCompose(count -> topics.trim(context, letters, plan)
+                        .thenApply(ok -> PurgeDeadLettersResponse.newBuilder()
+                                .setHeader(headers.header())
+                                .setLetters(count)
+                                .build()));
     }
 }

@@ -50,6 +50,17 @@ public final class LetterTopics {
         return LetterTopic.of(state.image(), topic, group);
     }
 
+    /** How many dead letters a range has. */
+    CompletableFuture<Long> count(RequestContext context, LetterTopic letters, DeadLetterRange range) {
+        long offsets = range.getBeforeOffset() - range.getFromOffset();
+        Start end = Start.newBuilder().setOffset(range.getBeforeOffset()).build();
+        TopicRow topic = find(letters);
+        return topic == null || topic.getTopicId() != range.getTopicId()
+                ? CompletableFuture.completedFuture(offsets)
+                : lag.measure(context, partition(letters, range.getTopicId()), end, false)
+                        .thenApply(facts -> Math.max(0, offsets - facts.getSkippedBefore()));
+    }
+
     /** The dead letters that a topic has now. The range has no topic id if there is no such dead-letter topic. */
     public CompletableFuture<DeadLetterRange> range(RequestContext context, LetterTopic letters) {
         CompletableFuture<Void> known = find(letters) != null
