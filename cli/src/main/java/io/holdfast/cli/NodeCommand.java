@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
         name = "node",
         mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
+        subcommands = NodeRecoverCommand.class,
         description = {
             "Lists nodes, and takes nodes out of service or out of the cluster.",
             "",

@@ -80,8 +80,8 @@ public final class Node implements Closeable {
                 config.formAfter(),
                 base.greetings,
                 base.channels);
-        Future<?> announcements =
-                base.threads.timer.scheduleWithFixedDelay(search::announce, 0, ANNOUNCE_MS, TimeUnit.MILLISECONDS);
+        Future<?> announcements = base.threads.timer.scheduleWithFixedDelay(
+                () -> search.announce(onFatal), 0, ANNOUNCE_MS, TimeUnit.MILLISECONDS);
         ClusterFormation.Outcome formation = search.run();
         ClusterState state = new ClusterState(
                 formation.formation().getClusterId(),
@@ -110,6 +110,11 @@ public final class Node implements Closeable {
                 .run(formation.founder());
         catchUp(new MetadataLoad(groups.metadataClient, state, base.threads.timer));
 
+        if (base.identity.isRecovering()) { // before the reconciler, which would delete these replicas
+            groups.replicas.setAsideUnknown();
+            base.identity.storeEndOfRecovery();
+        }
+
         NodeServices services = new NodeServices(base, groups, state, steps);
         groups.reconciler.start();
         steps.started("reconciler", groups.reconciler);
@@ -124,7 +129,7 @@ public final class Node implements Closeable {
                         base.channels,
                         base.threads.blocking,
                         base.threads.timer,
-                        () -> onFatal.accept(NodeRegistration.REMOVED)));
+                        onFatal));
         announcements.cancel(false); // the peer watch greets all nodes from now on
         HealthWatch health = steps.started(
                 "health watch",

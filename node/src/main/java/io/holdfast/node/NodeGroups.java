@@ -10,6 +10,8 @@ import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
 import io.holdfast.consensus.partition.PayloadReaders;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
+import io.holdfast.consensus.raft.ClosedLog;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.schedule.ScheduleResources;
@@ -34,6 +36,7 @@ import io.holdfast.node.replica.Hibernation;
 import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.replica.ReplicaSeals;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -47,6 +50,7 @@ final class NodeGroups {
     final MetadataClient metadataClient;
     final ParentGates gates;
     final PartitionHost partitions;
+    final LocalReplicas replicas;
     final SharedEngine sharedEngine;
     /** Not started yet. */
     final ReplicaReconciler reconciler;
@@ -122,6 +126,7 @@ final class NodeGroups {
                 threads.timer,
                 config.hibernateAfter());
         events.deliverTo(hibernation);
+        replicas = hibernation.replicas();
         MetadataFollower follower = new MetadataFollower(
                 metadata, config.initialNodes().keySet(), addresses, base.channels, threads.requests, threads.timer);
         metadataClient = new MetadataClient(metadata, follower, state, base.channels, threads.timer);
@@ -155,6 +160,11 @@ final class NodeGroups {
         opened = hibernation.openAgain(threads.starters);
         follower.start();
         steps.started("metadata follower", follower);
+    }
+
+    /** The Raft log of the metadata group in the data directory of a stopped node. */
+    static ClosedLog metadataLog(Path data) {
+        return RatisHost.closedLog(data.resolve(DataParts.RAFT), GroupId.METADATA);
     }
 
     /** The address from the metadata. Before the node has metadata, the one from which that node has called, or the configured one. */

@@ -1,6 +1,7 @@
 package io.holdfast.node;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.internal.v1.Formation;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.NodeRow;
@@ -70,6 +71,7 @@ final class SecondCluster {
 
     private boolean hasFormedAloneHere() {
         return formation.getMembersCount() == 1
+                && ClusterIds.recoveries(formation.getClusterId()) == 0
                 && formation.getMembers(0).getNodeAddress().equals(self.getNodeAddress())
                 && state.image().nodes().size() == 1;
     }

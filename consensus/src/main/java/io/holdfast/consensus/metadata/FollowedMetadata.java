@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * the node continues from there. Any thread.
  */
 final class FollowedMetadata {
-    private static final byte[] KEY = "metadata".getBytes(UTF_8);
+    static final byte[] KEY = "metadata".getBytes(UTF_8);
     private static final long STORE_AFTER_NANOS = 5_000_000_000L;
     private static final long LEADER_KNOWN_NANOS = 3_000_000_000L;
 

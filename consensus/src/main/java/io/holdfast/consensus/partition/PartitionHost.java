@@ -23,7 +23,9 @@ import io.holdfast.storage.state.StateTables;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -272,6 +274,20 @@ public final class PartitionHost {
             damagedLogs.take(paths(group).root());
         }
         DurableDirectory.deleteTree(paths(group).root());
+    }
+
+    /** Moves the log of a closed replica to the folder {@code unknown} beside the partitions. Only an operator deletes it there. */
+    public void setAside(GroupId group) throws IOException {
+        Path log = paths(group).root();
+        if (Files.exists(log)) {
+            Path unknown = folder.resolveSibling("unknown");
+            DurableDirectory.create(unknown);
+            Files.move(
+                    log,
+                    unknown.resolve(clockMs.getAsLong() + "-" + log.getFileName()),
+                    StandardCopyOption.ATOMIC_MOVE);
+            DurableDirectory.force(unknown);
+        }
     }
 
     /** When the log of a replica was last written to, in milliseconds since 1970; 0 if it has no files. */

@@ -2,7 +2,6 @@ package io.holdfast.consensus.ratis;
 
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
-import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -12,21 +11,7 @@ import org.apache.ratis.server.RaftServer;
 record RatisLog(Path folder, RaftServer server, RaftGroupId group) implements EntryLog {
     @Override
     public void forEachAfter(long index, Visitor visitor) throws IOException {
-        IOException[] failure = {null};
-        RaftLogFiles.forEachAfter(folder, index, entry -> {
-            try {
-                if (entry.hasStateMachineLogEntry() && failure[0] == null) {
-                    visitor.visit(
-                            new EntryId(entry.getTerm(), entry.getIndex()),
-                            RaftBytes.buffer(entry.getStateMachineLogEntry().getLogData()));
-                }
-            } catch (IOException e) {
-                failure[0] = e;
-            }
-        });
-        if (failure[0] != null) {
-            throw failure[0];
-        }
+        new ClosedRatisLog(folder).forEachAfter(index, visitor);
     }
 
     @Override

@@ -116,7 +116,7 @@ public final class Catalog {
     // ---- the cluster
 
     public String clusterId() {
-        return state.clusterId();
+        return state.publicClusterId();
     }
 
     /** The id of this node. */

@@ -3,6 +3,7 @@ package io.holdfast.node.metadata;
 import com.google.common.base.Stopwatch;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.consensus.metadata.Engines;
+import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.Formation;
 import io.holdfast.internal.v1.HelloRequest;
@@ -15,9 +16,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +40,10 @@ public final class ClusterFormation {
     private static final long ANNOUNCE_TIMEOUT_MS = 5_000;
     private static final long RETRY_MS = 100;
     private static final long REMIND_MS = 10_000;
+    /** Prefers a member of the latest recovery, and then one that knows a leader. */
+    private static final Comparator<HelloResponse> BY_PREFERENCE = Comparator.comparingInt((HelloResponse answer) ->
+                    ClusterIds.recoveries(answer.getFormation().getClusterId()))
+            .thenComparing(answer -> answer.getMetadataLeaderNode() != 0);
 
     private final NodeIdentity identity;
     private final Map<Integer, String> initialNodes;
@@ -44,6 +51,7 @@ public final class ClusterFormation {
     private final Duration formAfter;
     private final Greetings greetings;
     private final NodeChannels channels;
+    private volatile boolean isFound;
 
     /**
      * The cluster that was found or formed.
@@ -76,17 +84,39 @@ public final class ClusterFormation {
     /**
      * Tells the initial nodes that this node has a cluster, if it has one, so that none of them forms another. To be repeated while the node
      * starts, which can take longer than they wait. Does not block.
+     *
+     * @param onSuperseded see {@link #checkNotSuperseded}
      */
-    public void announce() {
+    public void announce(Consumer<String> onSuperseded) {
         if (identity.clusterId().isEmpty()) {
             return;
         }
         initialNodes.forEach((id, address) -> {
             if (id != self().getNodeId()) {
                 channels.to(address).resetConnectBackoff();
-                channels.ask(address, ANNOUNCE_TIMEOUT_MS, stub -> stub.hello(greetings.to(id)));
+                channels.ask(address, ANNOUNCE_TIMEOUT_MS, stub -> stub.hello(greetings.to(id)))
+                        .thenAccept(answer -> {
+                            if (isFound) {
+                                checkNotSuperseded(identity.clusterId(), answer, onSuperseded);
+                            }
+                        });
             }
         });
+    }
+
+    /**
+     * Checks the answer of a node that this one has called. A caller proves nothing, because it may run on a copy of a data directory.
+     *
+     * @param onSuperseded gets the reason to stop if the cluster was recovered without this node
+     */
+    public static void checkNotSuperseded(String clusterId, HelloResponse answer, Consumer<String> onSuperseded) {
+        String other = answer.getFormation().getClusterId();
+        if (ClusterIds.isSuperseded(clusterId, other)) {
+            onSuperseded.accept("node " + answer.getNode().getNodeId()
+                    + " reports that the cluster was recovered without this node."
+                    + " If this node was given up as lost, move its data directory away and start it again."
+                    + " If it is a survivor, run: holdfast node recover DATA_DIR --adopt " + other);
+        }
     }
 
     /**
@@ -113,16 +143,17 @@ public final class ClusterFormation {
             List<HelloResponse> answers = askInitialNodes();
             HelloResponse member = answers.stream()
                     .filter(HelloResponse::hasFormation)
-                    .findFirst()
+                    .max(BY_PREFERENCE)
                     .orElseGet(() -> askCallers(callers.values()));
-            if (member != null) {
-                return adopt(member, stored);
+            Outcome joined = member == null ? null : adopt(member, stored);
+            if (joined != null) {
+                return joined;
             }
             long empty = answers.stream()
                     .filter(answer -> isLooking(answer.getNode(), callers))
                     .count();
             HelloRequest claim = callerWithCluster();
-            if (stored == null
+            if (identity.clusterId().isEmpty()
                     && claim == null
                     && empty == others
                     && isLowest()
@@ -216,8 +247,13 @@ public final class ClusterFormation {
                 .orElse(null);
     }
 
-    private static void remind(@Nullable HelloRequest claim, long answered, int others) {
-        if (claim != null) {
+    private void remind(@Nullable HelloRequest claim, long answered, int others) {
+        if (!identity.clusterId().isEmpty()) {
+            LOG.warn(
+                    "waiting to join cluster {}, which needs a majority of the nodes that vote on its metadata."
+                            + " If that majority is lost for good, run 'holdfast node recover' on a survivor (docs/recovery.md)",
+                    identity.clusterId());
+        } else if (claim != null) {
             LOG.warn(
                     "waiting to join cluster {}: its node {} has called, but does not answer at {}",
                     claim.getClusterId(),
@@ -237,18 +273,26 @@ public final class ClusterFormation {
         return formation.build();
     }
 
-    private Outcome adopt(HelloResponse answer, @Nullable Formation stored) throws IOException {
+    /** Null if the node must wait. It joins only a cluster with a leader, so until then it is free to join the result of a recovery. */
+    private @Nullable Outcome adopt(HelloResponse answer, @Nullable Formation stored) throws IOException {
         Formation formation = answer.getFormation();
-        if (stored != null && !stored.getClusterId().equals(formation.getClusterId())) {
-            throw new IOException("this node belongs to cluster " + stored.getClusterId() + ", but node "
+        if (ClusterIds.isSuperseded(formation.getClusterId(), identity.clusterId())) {
+            return null;
+        }
+        boolean isNew = stored == null || ClusterIds.isSuperseded(stored.getClusterId(), formation.getClusterId());
+        if (!isNew && !identity.clusterId().equals(formation.getClusterId())) {
+            throw new IOException("this node belongs to cluster " + identity.clusterId() + ", but node "
                     + answer.getNode().getNodeId() + " belongs to " + formation.getClusterId()
                     + ": correct cluster.initial-nodes or node.data-dir");
         }
         checkEngine(formation);
-        if (stored == null) {
+        if (isNew) {
             identity.storeFormation(formation);
         }
         boolean founder = isFounder(formation);
+        if (!founder && answer.getMetadataLeaderNode() == 0) {
+            return null;
+        }
         LOG.info("{} cluster {}", founder ? "found" : "joining", formation.getClusterId());
         return outcome(formation, founder ? formation.getMembersList() : answer.getMetadataPeersList());
     }
@@ -271,6 +315,7 @@ public final class ClusterFormation {
     }
 
     private Outcome outcome(Formation formation, List<NodeRow> peers) {
+        isFound = true;
         return new Outcome(formation, List.copyOf(peers), isFounder(formation));
     }
 }

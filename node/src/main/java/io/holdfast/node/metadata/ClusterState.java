@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.partition.NewRecords;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.internal.v1.GroupRow;
@@ -36,6 +37,7 @@ public final class ClusterState {
     private static final Duration LOADED_AFTER = Duration.ofMillis(200);
 
     private final String clusterId;
+    private final String publicClusterId;
     private final int nodeId;
     private final PartitionEngine formedWith;
     private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -67,6 +69,7 @@ public final class ClusterState {
     public ClusterState(String clusterId, int nodeId, PartitionEngine formedWith) {
         this.formedWith = formedWith;
         this.clusterId = clusterId;
+        this.publicClusterId = ClusterIds.original(clusterId);
         this.nodeId = nodeId;
         this.processes = new NodeProcesses(nodeId, System.currentTimeMillis(), this::changed);
         this.damaged = new DamagedReplicas(nodeId, group -> {
@@ -75,8 +78,14 @@ public final class ClusterState {
         });
     }
 
+    /** The id that nodes compare with each other. */
     public String clusterId() {
         return clusterId;
+    }
+
+    /** The id that clients see. It stays when the metadata are recovered, so their tokens, ids of topics and backups stay valid. */
+    public String publicClusterId() {
+        return publicClusterId;
     }
 
     public int nodeId() {

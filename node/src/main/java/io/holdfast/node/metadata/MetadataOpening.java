@@ -3,7 +3,10 @@ package io.holdfast.node.metadata;
 import com.google.common.base.Throwables;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
+import io.holdfast.consensus.metadata.StoredMetadata;
 import io.holdfast.consensus.raft.CheckpointSource;
+import io.holdfast.consensus.raft.ClosedState;
+import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;
@@ -44,6 +47,9 @@ public final class MetadataOpening {
             if (!formation.founder()) {
                 peers.removeIf(peer -> peer.nodeId() == identity.self().getNodeId());
             }
+            if (identity.isRecovering()) {
+                discardLog(tables, peers);
+            }
             row = NodeIdentity.unopenedReplica(peers);
             identity.storeReplica(GroupId.METADATA, row);
         } else if (row.getOpened() && !groups.exists(GroupId.METADATA)) {
@@ -73,6 +79,16 @@ public final class MetadataOpening {
                     GroupId.METADATA, row.toBuilder().setOpened(true).build());
         }
         return replica;
+    }
+
+    /** The Raft log and votes belong to the group that has lost its majority. */
+    private void discardLog(StateTables tables, List<Peer> peers) throws IOException {
+        if (formation.founder()) {
+            EntryId recovered = StoredMetadata.read(tables, null).last();
+            groups.adopt(GroupId.METADATA, new ClosedState(recovered.term(), recovered, peers));
+        } else {
+            groups.closed(GroupId.METADATA, ClosedState.neverOpened(peers)).delete();
+        }
     }
 
     private static IOException withAdvice(IOException failure) {

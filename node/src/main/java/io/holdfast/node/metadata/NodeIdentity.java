@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.StoredMetadata;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.Formation;
+import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.node.config.ConfigException;
@@ -28,6 +30,7 @@ public final class NodeIdentity {
     private static final byte[] SELF = "self".getBytes(UTF_8);
     private static final byte[] FORMATION = "formation".getBytes(UTF_8);
     private static final byte[] SCRUBBED = "scrubbed".getBytes(UTF_8);
+    private static final byte[] RECOVERED = "recovered".getBytes(UTF_8);
     private static final int INCARNATION_BYTES = 6;
 
     private final StateTables tables;
@@ -57,6 +60,16 @@ public final class NodeIdentity {
         }
         NodeRow self = configured.toBuilder().setIncarnation(incarnation).build();
         tables.write(new Update().put(Table.NODE, SELF, self.toByteArray()));
+        return load(tables, self);
+    }
+
+    /** The identity as of the node's last start; null if it has none. Writes nothing. */
+    public static @Nullable NodeIdentity read(StateTables tables) throws IOException {
+        byte[] stored = tables.get(Table.NODE, SELF);
+        return stored == null ? null : load(tables, NodeRow.parseFrom(stored));
+    }
+
+    private static NodeIdentity load(StateTables tables, NodeRow self) throws IOException {
         NodeIdentity identity = new NodeIdentity(tables, self);
         Formation formation = identity.formation();
         identity.clusterId = formation == null ? "" : formation.getClusterId();
@@ -72,8 +85,7 @@ public final class NodeIdentity {
         return clusterId;
     }
 
-    @Nullable
-    Formation formation() throws IOException {
+    public @Nullable Formation formation() throws IOException {
         byte[] stored = tables.get(Table.NODE, FORMATION);
         return stored == null ? null : Formation.parseFrom(stored);
     }
@@ -81,6 +93,28 @@ public final class NodeIdentity {
     void storeFormation(Formation formation) throws IOException {
         tables.write(new Update().put(Table.NODE, FORMATION, formation.toByteArray()));
         clusterId = formation.getClusterId();
+    }
+
+    /**
+     * Moves a stopped node to a recovered cluster, in one write. The next start discards the Raft log of the metadata group.
+     *
+     * @param checkpoint the recovered metadata; null if the node shall copy them from another node
+     */
+    public void storeRecovery(Formation formation, @Nullable MetadataImageRow checkpoint) throws IOException {
+        tables.write(StoredMetadata.replaceWith(checkpoint)
+                .delete(Table.REPLICAS, GroupId.METADATA.bytes())
+                .put(Table.NODE, FORMATION, formation.toByteArray())
+                .put(Table.NODE, RECOVERED, new byte[0]));
+        clusterId = formation.getClusterId();
+    }
+
+    /** Whether the node has not compared its replicas with the metadata since these were recovered. */
+    public boolean isRecovering() throws IOException {
+        return tables.get(Table.NODE, RECOVERED) != null;
+    }
+
+    public void storeEndOfRecovery() throws IOException {
+        tables.write(new Update().delete(Table.NODE, RECOVERED));
     }
 
     /** Records that the cluster has been told to change its engine. */

@@ -97,7 +97,7 @@ final class SubscribeCall {
         String group = request.getGroup().isEmpty() ? null : request.getGroup();
         boolean isLive = request.getLive() || group != null;
         check(filters, isLive);
-        int scope = Position.scope(node.state().clusterId(), filters);
+        int scope = Position.scope(node.state().publicClusterId(), filters);
         Position resumed = request.getAfter().isEmpty() ? null : Position.parse(request.getAfter(), scope);
         HomeAccess access = new HomeAccess(node, context, filters, resumed == null);
         for (int i = 0; i < filters.size(); i++) {

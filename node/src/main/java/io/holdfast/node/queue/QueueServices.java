@@ -31,7 +31,7 @@ public final class QueueServices implements AutoCloseable {
         ClusterState state = node.state();
         QueueMetrics metrics = new QueueMetrics(node.metrics().registry());
         QueueGroupDirectory groups = new QueueGroupDirectory(node, log::ends);
-        LeaseTokens tokens = new LeaseTokens(state.clusterId());
+        LeaseTokens tokens = new LeaseTokens(state.publicClusterId());
         SplitPartitions split = new SplitPartitions(node, log.appends(), gates);
         local = new LocalQueues(state, log.appends(), transactions, split, metrics, node.executor());
         LocalLeases leases = new LocalLeases(local, tokens, metrics, node.executor(), node.timer());

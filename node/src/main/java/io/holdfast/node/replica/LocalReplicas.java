@@ -337,6 +337,26 @@ public final class LocalReplicas {
         }
     }
 
+    /** Removes the replicas for which the metadata have no place, but keeps their logs. Recovered metadata can be older than they are. */
+    public void setAsideUnknown() throws IOException {
+        for (PartitionReplica replica : List.copyOf(state.replicas().values())) {
+            GroupId group = replica.group().group();
+            if (state.image().needs(group, state.nodeId()) && !isLeftBehind(replica)) {
+                continue;
+            }
+            LOG.warn(
+                    "the recovered metadata do not know the replica of {}: its log moves to the folder 'unknown'",
+                    group);
+            synchronized (replica) {
+                if (replica.isOpen()) {
+                    partitions.close(replica);
+                }
+                partitions.setAside(group);
+                delete(replica);
+            }
+        }
+    }
+
     /** Closes a replica and deletes its files. Has no effect if it was deleted before. */
     public void delete(PartitionReplica replica) {
         GroupId group = replica.group().group();

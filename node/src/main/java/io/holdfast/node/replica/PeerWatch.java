@@ -15,7 +15,9 @@ import io.holdfast.internal.v1.LastEntriesResponse;
 import io.holdfast.internal.v1.LastEntry;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.NodeServiceGrpc;
+import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.NodeRegistration;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.peer.PortWatch;
@@ -34,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,12 +65,12 @@ public final class PeerWatch implements Closeable {
     private final NodeChannels channels;
     private final Executor blocking;
     private final ScheduledExecutorService timer;
-    private final Runnable onRemoved;
+    private final Consumer<String> onRemoved;
     private final Map<Integer, String> watched = new ConcurrentHashMap<>();
     private final Runnable watcher = this::watchAll;
     private volatile boolean closed;
 
-    /** @param onRemoved runs when another node reports that this one was removed from the cluster */
+    /** @param onRemoved gets the reason when this node learns that it is no longer part of the cluster */
     public PeerWatch(
             NodeRow self,
             ClusterState state,
@@ -75,7 +78,7 @@ public final class PeerWatch implements Closeable {
             NodeChannels channels,
             Executor blocking,
             ScheduledExecutorService timer,
-            Runnable onRemoved) {
+            Consumer<String> onRemoved) {
         this.self = self;
         this.onRemoved = onRemoved;
         this.state = state;
@@ -96,11 +99,14 @@ public final class PeerWatch implements Closeable {
         watched.forEach((node, address) -> {
             channels.to(address).resetConnectBackoff();
             channels.ask(address, PING_MS, stub -> stub.hello(greeting(node))).whenComplete((answer, failure) -> {
+                if (failure == null) {
+                    ClusterFormation.checkNotSuperseded(state.clusterId(), answer, onRemoved);
+                }
                 boolean answers = failure == null
                         && answer.getNode().getNodeId() == node
                         && answer.getFormation().getClusterId().equals(state.clusterId());
                 if (answers && answer.getRemoved()) {
-                    onRemoved.run();
+                    onRemoved.accept(NodeRegistration.REMOVED);
                 }
                 if (watched.containsKey(node)) {
                     state.setDown(node, !answers);
@@ -136,7 +142,7 @@ public final class PeerWatch implements Closeable {
 
     private void watchAll() {
         if (state.image().clusterNodes().isRemoved(self)) {
-            onRemoved.run();
+            onRemoved.accept(NodeRegistration.REMOVED);
         }
         watched.keySet().removeIf(node -> {
             boolean gone = !state.image().nodes().containsKey(node);

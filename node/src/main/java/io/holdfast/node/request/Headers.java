@@ -20,7 +20,7 @@ public final class Headers {
 
     public ResponseHeader.Builder header() {
         return ResponseHeader.newBuilder()
-                .setClusterId(state.clusterId())
+                .setClusterId(state.publicClusterId())
                 .setNodeId(state.nodeId())
                 .setRouteVersion(state.version());
     }

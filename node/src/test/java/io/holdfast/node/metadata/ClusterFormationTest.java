@@ -7,6 +7,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.internal.v1.Formation;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.HelloResponse;
@@ -111,6 +112,7 @@ class ClusterFormationTest {
     private HelloResponse answerOfMember(NodeRow founder) {
         return HelloResponse.newBuilder()
                 .setNode(otherRow)
+                .setMetadataLeaderNode(2)
                 .setFormation(Formation.newBuilder()
                         .setClusterId("old")
                         .addMembers(founder.toBuilder().setIncarnation("lost")))
@@ -148,6 +150,22 @@ class ClusterFormationTest {
         answer = answerOfMember(SELF);
 
         assertJoins(outcome);
+    }
+
+    @Test
+    void shouldWaitWhileTheClusterHasNoLeaderAndJoinItsRecovery() throws Exception {
+        answer = answerOfMember(SELF).toBuilder().clearMetadataLeaderNode().build();
+        greetings.received(greeting().setClusterId("old").setToNodeId(1).build());
+        Future<Outcome> outcome = start(ALONE, Duration.ZERO);
+        assertKeepsAsking(outcome);
+
+        String recovered = ClusterIds.afterRecovery("old");
+        HelloResponse.Builder survivor = answerOfMember(otherRow).toBuilder();
+        survivor.getFormationBuilder().setClusterId(recovered);
+        answer = survivor.build();
+
+        assertThat(outcome.get(2, TimeUnit.MINUTES).founder()).isFalse();
+        assertThat(identity.clusterId()).isEqualTo(recovered);
     }
 
     @Test

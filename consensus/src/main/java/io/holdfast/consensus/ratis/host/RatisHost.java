@@ -1,6 +1,7 @@
 package io.holdfast.consensus.ratis.host;
 
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.raft.ClosedLog;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
@@ -8,6 +9,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.holdfast.consensus.ratis.files.RaftFolder;
@@ -158,7 +160,16 @@ public final class RatisHost implements GroupHost, Closeable {
 
     /** The folder of a group's Raft log and votes. */
     Path folder(GroupId group) {
+        return folder(storage, group);
+    }
+
+    private static Path folder(Path storage, GroupId group) {
         return storage.resolve(group.uuid().toString());
+    }
+
+    /** The Raft log of a group in the folder of a host that does not run. */
+    public static ClosedLog closedLog(Path storage, GroupId group) {
+        return new ClosedRatisLog(folder(storage, group));
     }
 
     @Override
