@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        subcommands = {MetricsCommand.class, BacklogsCommand.class, EngineCommand.class},
+        subcommands = {MetricsCommand.class, BacklogsCommand.class, EngineCommand.class, RecoverCommand.class},
         addMethodSubcommands = false,
         description =
                 "Shows the state, the load and the events of the cluster, changes its engine, and completes upgrades.")

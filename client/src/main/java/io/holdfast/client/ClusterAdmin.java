@@ -132,6 +132,11 @@ public final class ClusterAdmin {
                 calls.repeat(ClusterServiceGrpc::newBlockingStub, service -> service.setEngine(request)));
     }
 
+    /** Continues partitions that have lost their majority. */
+    public RecoveryAdmin recovery() {
+        return new RecoveryAdmin(calls);
+    }
+
     /**
      * What the cluster did and why, and on a secured cluster who asked for it, oldest first. It keeps the latest events.
      *

@@ -115,6 +115,9 @@ public final class Node implements Closeable {
             base.identity.storeEndOfRecovery();
         }
 
+        if (state.image().clusterNodes().isRemoved(base.identity.self())) {
+            throw new IOException(NodeRegistration.REMOVED);
+        }
         NodeServices services = new NodeServices(base, groups, state, steps);
         groups.reconciler.start();
         steps.started("reconciler", groups.reconciler);

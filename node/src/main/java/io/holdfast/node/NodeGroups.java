@@ -34,6 +34,7 @@ import io.holdfast.node.queue.ParentGates;
 import io.holdfast.node.replica.GroupHosts;
 import io.holdfast.node.replica.Hibernation;
 import io.holdfast.node.replica.LocalReplicas;
+import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.replica.ReplicaSeals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ final class NodeGroups {
     final PartitionHost partitions;
     final LocalReplicas replicas;
     final SharedEngine sharedEngine;
+    final ReplicaRecoveries recoveries;
     /** Not started yet. */
     final ReplicaReconciler reconciler;
     /** Not started yet. */
@@ -85,6 +87,7 @@ final class NodeGroups {
                 hasChangedEngine || state.formedWith() == PartitionEngine.PARTITION_ENGINE_RATIS,
                 raftTls);
         steps.started("raft", raft);
+        raft.refuse(base.identity::isRemoved);
         // Before the metadata group, whose elections would fill the log if a damaged journal ends the start.
         sharedEngine = steps.started("shared engine", new SharedEngine(base, state, raft, raftTls, onFatal));
         GroupHosts hosts =
@@ -154,6 +157,7 @@ final class NodeGroups {
                 base.identity,
                 state,
                 threads.reconciler);
+        recoveries = new ReplicaRecoveries(hibernation.replicas(), hosts, partitions, base.identity, state);
         hibernation.restore();
         raft.start();
         base.nodeOperations.serve(hibernation, engineMove.handOvers());

@@ -2,6 +2,7 @@ package io.holdfast.node;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.admin.AdminServices;
+import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.broker.Broker;
 import io.holdfast.node.broker.DeadLetterPublisher;
 import io.holdfast.node.broker.NodeConsumers;
@@ -98,10 +99,20 @@ final class NodeServices {
                                 .around(operations.remembering(base.server))),
                 threads.requests,
                 threads.timer);
-        TransactionGate transactions =
-                steps.started("transactions", new TransactionServices(node)).gate();
+        TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
+        TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
         steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
+        steps.started(
+                "recovery",
+                new RecoveryServices(
+                        node,
+                        base.identity,
+                        groups.recoveries,
+                        groups.opened,
+                        coordination.forgotten(),
+                        base.channels,
+                        threads.movers));
         UserOperations.add(node);
         ConsumerGroupServices consumerGroups =
                 steps.started("consumer groups", new ConsumerGroupServices(node, transactions));

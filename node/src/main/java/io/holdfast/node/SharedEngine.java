@@ -78,6 +78,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
         LoopChoice choice =
                 new LoopChoice(config.partitionLoops(), () -> state.image().supports(2));
         SharedHosts host = new SharedHosts(setup, folders, choice);
+        host.refuse(base.identity::isRemoved);
         running = host;
         passMetadata();
         return host;

@@ -43,6 +43,12 @@ public interface ReplicatedTable {
      */
     default void batchAppended(BatchHeader batch, long firstOffset, int records) {}
 
+    /**
+     * Called when the partition continues without its majority, so that later entries may be lost. Clients and other partitions still hold
+     * the ids that those entries have issued. The table must never issue them again.
+     */
+    default void recovered(Recovery recovery, long nowMs) throws IOException {}
+
     /** Called when the partition's log has a new start offset. */
     default void logTrimmed(long startOffset) {}
 

@@ -261,6 +261,17 @@ final class ConsumerGroupState {
         grantFree();
     }
 
+    /** Removes all members, which may own other partitions than this state says. They join again. */
+    void restartAt(long laterVersion) {
+        version = laterVersion;
+        epoch++;
+        members.clear();
+        for (Ownership partition : partitions.values()) {
+            partition.free();
+            partition.aim(null);
+        }
+    }
+
     // ---- topics and targets
 
     void topics(ConsumerGroupTopics command) {

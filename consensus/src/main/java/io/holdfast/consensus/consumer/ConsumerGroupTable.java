@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.ConsumerGroupCommand;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerGroupTable implements ReplicatedTable {
     public static final TableType<ConsumerGroupTable> TYPE = new TableType<>(3, ConsumerGroupTable::load);
 
+    /** Kafka's clients get a version in 31 bits. */
+    private static final long SKIPPED_VERSIONS = 1 << 24;
+
     private final Map<String, ConsumerGroupState> states = new TreeMap<>();
     /** Groups that changed since the last checkpoint. */
     private final Set<String> dirty = new HashSet<>();
@@ -39,6 +43,8 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     private final SetMultimap<Long, String> staging = HashMultimap.create();
     /** Highest version of a deleted group. A new group continues from there, so it never repeats the ownership epochs of an earlier one. */
     private long deletedVersion;
+
+    private boolean isHeadDirty;
 
     private volatile int size;
 
@@ -131,6 +137,16 @@ public final class ConsumerGroupTable implements ReplicatedTable {
         }
     }
 
+    @Override
+    public void recovered(Recovery recovery, long nowMs) {
+        long highest =
+                states.values().stream().mapToLong(ConsumerGroupState::version).reduce(deletedVersion, Math::max);
+        deletedVersion = recovery.ahead(highest, SKIPPED_VERSIONS);
+        states.values().forEach(state -> state.restartAt(deletedVersion));
+        dirty.addAll(states.keySet());
+        isHeadDirty = true;
+    }
+
     private void noteStaged(ConsumerGroupState state) {
         for (Ownership partition : state.partitions()) {
             partition.staged().forEach(offset -> staging.put(offset.getProducerId(), state.name()));
@@ -179,7 +195,8 @@ public final class ConsumerGroupTable implements ReplicatedTable {
 
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
-        if (!dirty.isEmpty()) {
+        if (isHeadDirty || !dirty.isEmpty()) {
+            isHeadDirty = false;
             rows.put(
                     checkpoint,
                     rows.headKey(),

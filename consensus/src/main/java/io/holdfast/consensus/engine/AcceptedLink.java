@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
 
     private final Peer self;
     private final String clusterId;
+    private final Predicate<String> removedPeers;
     private final NodeLoops loops;
     private final AtomicLong waitingBytes = new AtomicLong();
     /** Name of the other node; empty until it has greeted. */
@@ -53,19 +55,20 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean hasMessages;
     private boolean isOnLoop;
 
-    private AcceptedLink(Peer self, String clusterId, NodeLoops loops) {
+    private AcceptedLink(Peer self, String clusterId, Predicate<String> removedPeers, NodeLoops loops) {
         this.self = self;
         this.clusterId = clusterId;
+        this.removedPeers = removedPeers;
         this.loops = loops;
     }
 
     /** Continues a connection after its preamble. */
-    static void accept(Channel channel, Peer self, String clusterId, NodeLoops loops) {
+    static void accept(Channel channel, Peer self, String clusterId, Predicate<String> removedPeers, NodeLoops loops) {
         channel.pipeline()
                 .addLast(new ReadTimeoutHandler(SILENCE_SECONDS_MAX))
                 .addLast(new LengthFieldBasedFrameDecoder(
                         Frames.BYTES_MAX, 0, Frames.LENGTH_BYTES, 0, Frames.LENGTH_BYTES))
-                .addLast(new AcceptedLink(self, clusterId, loops));
+                .addLast(new AcceptedLink(self, clusterId, removedPeers, loops));
     }
 
     @Override
@@ -76,6 +79,9 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
         int kind = frame.readByte();
         if (from.isEmpty()) {
             greet(kind, frame.nioBuffer());
+        }
+        if (removedPeers.test(from)) {
+            throw new IOException(from + " was removed from the cluster");
         }
         loops.nodes().heard(from);
         if (kind == Frames.LEADERSHIPS) {

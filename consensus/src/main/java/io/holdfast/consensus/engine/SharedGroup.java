@@ -220,6 +220,11 @@ final class SharedGroup implements ReplicatedGroup {
     }
 
     @Override
+    public EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException {
+        return host.readLog(group, applied, visitor);
+    }
+
+    @Override
     public CompletableFuture<Void> readBarrier() {
         CompletableFuture<Void> result = new CompletableFuture<>();
         return whileOpen(result, replica -> replica.read(result));
@@ -263,6 +268,14 @@ final class SharedGroup implements ReplicatedGroup {
     public List<Peer> members() {
         GroupView now = view;
         return now == null ? closedState.members() : peers(now.members());
+    }
+
+    @Override
+    public List<Set<String>> voterSets() {
+        GroupView now = view;
+        return now == null || !now.members().isChanging()
+                ? List.of(Peer.names(members()))
+                : List.of(now.members().voters(), now.members().outgoing());
     }
 
     @Override

@@ -165,6 +165,25 @@ final class SharedHost implements GroupHost, Closeable {
         }
     }
 
+    /** See {@link ReplicatedGroup#readLog}. */
+    EntryId readLog(GroupId id, EntryId applied, EntryLog.Visitor visitor) throws IOException {
+        EntryId last = applied;
+        while (exists(id)) {
+            EntryId from = last;
+            List<GroupLog.LogEntry> entries = loop.call(() -> StoredLog.entriesAfter(journal.group(id.uuid()), from));
+            if (entries.isEmpty()) {
+                break;
+            }
+            for (GroupLog.LogEntry entry : entries) {
+                last = new EntryId(entry.term(), entry.index());
+                if (!entry.isMembers() && entry.data().hasRemaining()) {
+                    visitor.visit(last, entry.data());
+                }
+            }
+        }
+        return last;
+    }
+
     /** Whether the log of the group has this entry. */
     boolean contains(GroupId id, EntryId entry) throws IOException {
         return loop.call(() -> {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The shared engine of a node: one {@link SharedHost} for each loop. Any thread. */
 public final class SharedHosts implements GroupHost, Closeable {
@@ -25,6 +26,7 @@ public final class SharedHosts implements GroupHost, Closeable {
     private final LoopChoice choice;
     private final NodeLoops loops;
     private final List<SharedHost> hosts = new ArrayList<>();
+    private volatile Predicate<String> removedPeers = name -> false;
 
     /**
      * What all loops have in common.
@@ -69,7 +71,12 @@ public final class SharedHosts implements GroupHost, Closeable {
 
     /** Begins a connection that another node has opened, after the {@link #preamble}. */
     public void accept(Channel channel) {
-        AcceptedLink.accept(channel, setup.self(), setup.clusterId(), loops);
+        AcceptedLink.accept(channel, setup.self(), setup.clusterId(), name -> removedPeers.test(name), loops);
+    }
+
+    /** Refuses the messages of the peers with these names. */
+    public void refuse(Predicate<String> removed) {
+        removedPeers = removed;
     }
 
     /** Learns the present addresses of nodes. The peers with which a replica is opened may have older ones. */

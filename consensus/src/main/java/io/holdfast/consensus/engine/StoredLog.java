@@ -56,6 +56,20 @@ final class StoredLog implements MemberLog {
         return commands;
     }
 
+    /** The first entries that follow this one. A log that a copied checkpoint has replaced has none. */
+    static List<LogEntry> entriesAfter(GroupLog log, EntryId after) throws IOException {
+        List<LogEntry> entries = new ArrayList<>();
+        if (after.index() < log.start() || after.index() >= log.last() || log.termAt(after.index()) != after.term()) {
+            return entries;
+        }
+        long bytes = 0;
+        for (long index = after.index() + 1; index <= log.last() && bytes < READ_BYTES_MAX; index++) {
+            entries.add(log.read(index));
+            bytes += log.sizeOf(index);
+        }
+        return entries;
+    }
+
     private interface Access<T> {
         T get() throws IOException;
     }

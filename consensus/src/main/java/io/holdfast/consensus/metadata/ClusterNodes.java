@@ -64,6 +64,12 @@ public record ClusterNodes(
                         && gone.getIncarnation().equals(node.getIncarnation()));
     }
 
+    /** Whether a node is unknown, or a recovery has removed its data and it has not returned with an empty disk. */
+    public boolean isLost(int nodeId) {
+        NodeRow node = rows.get(nodeId);
+        return node == null || isRemoved(node);
+    }
+
     /** Completes a new partition's assignment: its nodes become the founders of the Raft group. */
     PartitionAssignment withFounders(PartitionAssignment assignment) {
         PartitionAssignment.Builder founded = assignment.toBuilder().clearFounders();
@@ -100,6 +106,11 @@ public record ClusterNodes(
         fewer.remove(node.getNodeId());
         NavigableMap<Integer, NodeStateRow> fewerStates = new TreeMap<>(states);
         fewerStates.remove(node.getNodeId());
+        return new ClusterNodes(fewer, fewerStates, removed, featureLevel).withRemoved(node, nowMs);
+    }
+
+    /** Refuses this incarnation from now on. */
+    ClusterNodes withRemoved(NodeRow node, long nowMs) {
         List<RemovedNodeRow> more =
                 new ArrayList<>(removed.subList(Math.max(0, removed.size() - REMOVED_KEPT + 1), removed.size()));
         more.add(RemovedNodeRow.newBuilder()
@@ -107,6 +118,6 @@ public record ClusterNodes(
                 .setIncarnation(node.getIncarnation())
                 .setRemovedMs(nowMs)
                 .build());
-        return new ClusterNodes(fewer, fewerStates, List.copyOf(more), featureLevel);
+        return new ClusterNodes(rows, states, List.copyOf(more), featureLevel);
     }
 }

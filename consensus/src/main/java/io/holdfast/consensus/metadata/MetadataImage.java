@@ -154,6 +154,10 @@ public final class MetadataImage {
         return section(Engines.class);
     }
 
+    public Recoveries recoveries() {
+        return section(Recoveries.class);
+    }
+
     public ClusterEvents events() {
         return section(ClusterEvents.class);
     }

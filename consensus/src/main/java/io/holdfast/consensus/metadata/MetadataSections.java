@@ -23,6 +23,7 @@ final class MetadataSections {
             new Registration<>(Producers.class, Producers.EMPTY, Producers::of, ProducerCommands::apply),
             new Registration<>(Users.class, Users.EMPTY, Users::of, UserCommands::apply),
             new Registration<>(Engines.class, Engines.EMPTY, Engines::of, EngineCommands::apply),
+            new Registration<>(Recoveries.class, Recoveries.EMPTY, Recoveries::of, RecoveryCommands::apply),
             new Registration<>(Namespaces.class, Namespaces.EMPTY, Namespaces::of, TopologyCommands::apply),
             new Registration<>(ClusterEvents.class, ClusterEvents.EMPTY, ClusterEvents::of, ClusterEvents::apply));
 

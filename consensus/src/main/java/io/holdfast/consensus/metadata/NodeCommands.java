@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.NodeStateRow;
 import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.internal.v1.RecoveryPhase;
 import io.holdfast.internal.v1.ReplicaChange;
 import io.holdfast.internal.v1.SetNodeStateCommand;
 import io.holdfast.internal.v1.TopicRow;
@@ -152,7 +153,9 @@ final class NodeCommands {
                 continue;
             }
             PartitionAssignment before = topic.getAssignments(change.getPartition());
-            if (!before.getReplicaNodesList().equals(change.getExpectedNodesList()) || !isPossible(change)) {
+            if (!before.getReplicaNodesList().equals(change.getExpectedNodesList())
+                    || !isPossible(change)
+                    || Recoveries.isUnderWay(before)) {
                 continue;
             }
             topic.setAssignments(change.getPartition(), changed(before, change));
@@ -209,7 +212,9 @@ final class NodeCommands {
                 continue;
             }
             PartitionAssignment before = topic.getAssignments(confirmed.getPartition());
-            if (before.getUnconfirmedChange() == 0 || before.getUnconfirmedChange() != confirmed.getChange()) {
+            if (before.getUnconfirmedChange() == 0
+                    || before.getUnconfirmedChange() != confirmed.getChange()
+                    || before.getRecovery().getPhase() == RecoveryPhase.RECOVERY_PHASE_SEALING) {
                 continue;
             }
             topic.setAssignments(
@@ -218,6 +223,11 @@ final class NodeCommands {
                             .clearUnconfirmedChange()
                             .clearLeavingNodes()
                             .clearArrivingNodes());
+            if (before.hasRecovery()) {
+                topic.getAssignmentsBuilder(confirmed.getPartition())
+                        .getRecoveryBuilder()
+                        .setPhase(RecoveryPhase.RECOVERY_PHASE_DONE);
+            }
             context.events()
                     .add("partition " + topic.getName() + "/" + confirmed.getPartition() + " has moved to nodes "
                             + before.getReplicaNodesList());

@@ -93,6 +93,12 @@ final class BatchApplier {
             case DUPLICATE_OFFSET_UNKNOWN -> refused(BatchResult.BATCH_RESULT_DUPLICATE_OFFSET_UNKNOWN, 0);
             case FENCED -> refused(BatchResult.BATCH_RESULT_FENCED, decision.expected());
             case GAP -> refused(BatchResult.BATCH_RESULT_GAP, decision.expected());
+            case GAP_AFTER_RECOVERY ->
+                batch.getMayResume()
+                        ? admitNew(batch, 0, endOfLog, nowMs)
+                        : refused(BatchResult.BATCH_RESULT_GAP, decision.expected()).toBuilder()
+                                .setMayResume(true)
+                                .build();
             case UNKNOWN_PRODUCER ->
                 batch.getMayResume()
                         ? admitNew(batch, 0, endOfLog, nowMs)

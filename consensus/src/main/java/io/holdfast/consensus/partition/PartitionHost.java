@@ -156,7 +156,7 @@ public final class PartitionHost {
         return hasSharedLog ? forSharedLog : forOwnLogs;
     }
 
-    private HibernatedLog hibernatedLog(GroupId group) throws IOException {
+    HibernatedLog hibernatedLog(GroupId group) throws IOException {
         return new HibernatedLog(
                 paths(group),
                 new LogIdentity(group.topicId(), group.partition()),
@@ -169,19 +169,7 @@ public final class PartitionHost {
         GroupId group = replica.group().group();
         replica.opening();
         try {
-            PartitionPaths paths = paths(group);
-            DurableDirectory.create(paths.root());
-            PartitionMachine machine = new PartitionMachine(
-                    group,
-                    paths,
-                    tuning(replica.hasSharedLog()).log,
-                    replica.ends(),
-                    replica.newRecords(),
-                    payloadReaders,
-                    tables,
-                    source,
-                    listener,
-                    installer);
+            PartitionMachine machine = machine(replica, replica.ends());
             replica.group().open(peers, machine);
             replica.opened(machine);
         } catch (IOException | RuntimeException e) {
@@ -189,6 +177,27 @@ public final class PartitionHost {
             replica.closed(hibernatedLog(group));
             throw e;
         }
+    }
+
+    PartitionMachine machine(PartitionReplica replica, LogEnds ends) throws IOException {
+        GroupId group = replica.group().group();
+        PartitionPaths paths = paths(group);
+        DurableDirectory.create(paths.root());
+        return new PartitionMachine(
+                group,
+                paths,
+                tuning(replica.hasSharedLog()).log,
+                ends,
+                replica.newRecords(),
+                payloadReaders,
+                tables,
+                source,
+                listener,
+                installer);
+    }
+
+    CheckpointRows rows(GroupId group) {
+        return new CheckpointRows(tables, group);
     }
 
     /**
@@ -239,10 +248,15 @@ public final class PartitionHost {
      * or a crash, the replica must not be opened until a repeated call has succeeded. One thread at a time per replica.
      */
     public void move(PartitionReplica replica, GroupHost to) throws IOException {
+        restartLog(replica, to, replica.group().closedState());
+    }
+
+    /** Replaces the Raft log and the votes of a closed replica by an empty log after its checkpoint. */
+    void restartLog(PartitionReplica replica, GroupHost to, ClosedState state) throws IOException {
         MovableGroup handle = replica.movable();
         CheckpointRows rows = new CheckpointRows(tables, handle.group());
         PartitionCheckpoint checkpoint = rows.checkpoint();
-        ClosedState state = handle.closedState();
+
         if (replica.isOpen()
                 || checkpoint == null
                 || !state.end().equals(new EntryId(checkpoint.getAppliedTerm(), checkpoint.getAppliedIndex()))) {
@@ -252,7 +266,7 @@ public final class PartitionHost {
         handle.delete();
         ByteString members = ByteString.copyFrom(to.adopt(handle.group(), state));
         rows.store(checkpoint.toBuilder().setMembers(members).build(), new Update());
-        handle.continueOn(to);
+        handle.continueOn(to, state);
         replica.entries().changeEngine(tuning(to.hasSharedLog()).pacing, to.hasSharedLog());
     }
 
@@ -269,6 +283,10 @@ public final class PartitionHost {
         } finally {
             replica.gone();
         }
+        deleteData(group, keepFiles);
+    }
+
+    void deleteData(GroupId group, boolean keepFiles) throws IOException {
         CheckpointRows.delete(tables, group);
         if (keepFiles) {
             damagedLogs.take(paths(group).root());

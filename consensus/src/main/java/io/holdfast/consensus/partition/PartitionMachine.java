@@ -15,6 +15,7 @@ import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
@@ -292,6 +293,13 @@ final class PartitionMachine extends GroupMachine {
         ends.advance(reply.getHighWatermark(), state().stableOffset(reply.getHighWatermark()));
         newRecords.applied(id.term(), parsed.getAppend(), reply);
         return ByteBuffer.wrap(reply.toByteArray());
+    }
+
+    /** Applies a recovery as this entry, which no Raft log has, and stores a checkpoint. No group may use the machine. */
+    void recover(PartitionAssignment partition, EntryId id) throws IOException {
+        state().recover(partition, frame(id), log());
+        skip(id, null);
+        checkpointAnew();
     }
 
     /** Asks the state a short question, under the state lock. */

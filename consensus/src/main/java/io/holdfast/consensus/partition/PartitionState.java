@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.compaction.Compactions;
 import io.holdfast.consensus.component.AppliedEntry;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
@@ -19,9 +20,11 @@ import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.CompactionState;
 import io.holdfast.internal.v1.ComponentCommand;
 import io.holdfast.internal.v1.EndTransactionsCommand;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
+import io.holdfast.internal.v1.SplitCommand;
 import io.holdfast.internal.v1.SplitState;
 import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.storage.log.AcceptedBatch;
@@ -197,6 +200,30 @@ final class PartitionState {
         return reply.setLogStartOffset(log.startOffset())
                 .setHighWatermark(log.nextOffset())
                 .build();
+    }
+
+    /**
+     * Skips the offsets and ids that lost entries may have used.
+     *
+     * @param partition from the metadata, which may also know of a split that was lost
+     */
+    void recover(PartitionAssignment partition, FrameId id, PartitionLog log) throws IOException {
+        SplitCommand.Builder lostSplit = SplitCommand.newBuilder().setVersion(partition.getKeysVersion());
+        apply(PartitionCommand.newBuilder().setSplit(lostSplit).build(), id, log);
+        AppendCommand.Builder skip = AppendCommand.newBuilder()
+                .setSkipFrom(log.nextOffset())
+                .setStoresGap(true)
+                .setBeginOffset(partition.getRecovery().getOffset());
+        apply(
+                PartitionCommand.newBuilder()
+                        .setNowMs(partition.getRecovery().getBeganMs())
+                        .setAppend(skip)
+                        .build(),
+                id,
+                log);
+        for (ReplicatedTable table : inOrder) {
+            table.recovered(new Recovery(partition.getRecovery().getNumber()), nowMs);
+        }
     }
 
     private static IOException laterVersion(FrameId id) {

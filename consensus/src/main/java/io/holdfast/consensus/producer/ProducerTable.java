@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.EvictProducersCommand;
@@ -45,6 +46,8 @@ public final class ProducerTable implements ReplicatedTable {
         DUPLICATE_OFFSET_UNKNOWN,
         FENCED,
         GAP,
+        /** A gap that a recovery of the partition may have caused. */
+        GAP_AFTER_RECOVERY,
         UNKNOWN_PRODUCER,
         /** The producer belongs to another user. */
         FOREIGN
@@ -78,6 +81,9 @@ public final class ProducerTable implements ReplicatedTable {
         /** The first sequence that was stored in this epoch. */
         long resumedAt;
 
+        /** Whether the partition was recovered after the last batch. */
+        boolean mayLackBatches;
+
         long nextSequence;
         long lastMs;
         final Deque<ProducerBatch> recent = new ArrayDeque<>();
@@ -102,6 +108,9 @@ public final class ProducerTable implements ReplicatedTable {
         }
         if (Integer.compareUnsigned(epoch, state.epoch) < 0) {
             return Decision.of(Verdict.FENCED, Integer.toUnsignedLong(state.epoch));
+        }
+        if (state.mayLackBatches && firstSequence > nextSequence(producerId, epoch)) {
+            return Decision.of(Verdict.GAP_AFTER_RECOVERY, nextSequence(producerId, epoch));
         }
         if (epoch != state.epoch) {
             return Decision.of(firstSequence == 0 ? Verdict.APPEND : Verdict.GAP, 0);
@@ -142,7 +151,9 @@ public final class ProducerTable implements ReplicatedTable {
             @Nullable Long dueMs,
             long nowMs) {
         State state = states.computeIfAbsent(producerId, id -> new State());
-        if (epoch != state.epoch || state.recent.isEmpty()) {
+        if (epoch != state.epoch
+                || state.recent.isEmpty()
+                || (state.mayLackBatches && firstSequence > state.nextSequence)) {
             state.resumedAt = firstSequence;
             state.recent.clear();
         }
@@ -152,6 +163,7 @@ public final class ProducerTable implements ReplicatedTable {
             state.nextSequence = firstSequence + count;
         }
         state.lastMs = nowMs;
+        state.mayLackBatches = false;
         dirty.add(producerId);
         ProducerBatch.Builder batch = ProducerBatch.newBuilder()
                 .setFirstSequence(firstSequence)
@@ -196,6 +208,13 @@ public final class ProducerTable implements ReplicatedTable {
         }
     }
 
+    /** The sequences stay, so that a repeated batch that has survived is not stored again. */
+    @Override
+    public void recovered(Recovery recovery, long nowMs) {
+        states.values().forEach(state -> state.mayLackBatches = true);
+        dirty.addAll(states.keySet());
+    }
+
     int size() {
         return states.size();
     }
@@ -238,6 +257,7 @@ public final class ProducerTable implements ReplicatedTable {
                 .setEpoch(state.epoch)
                 .setUser(state.user)
                 .setResumedAt(state.resumedAt)
+                .setMayLackBatches(state.mayLackBatches)
                 .setNextSequence(state.nextSequence)
                 .setLastMs(state.lastMs)
                 .addAllRecent(state.recent)
@@ -279,6 +299,7 @@ public final class ProducerTable implements ReplicatedTable {
         state.epoch = row.getEpoch();
         state.user = row.getUser();
         state.resumedAt = row.getResumedAt();
+        state.mayLackBatches = row.getMayLackBatches();
         state.nextSequence = row.getNextSequence();
         state.lastMs = row.getLastMs();
         state.recent.addAll(row.getRecentList());

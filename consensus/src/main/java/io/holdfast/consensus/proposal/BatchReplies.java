@@ -55,7 +55,9 @@ public final class BatchReplies {
                 Refusal.of(
                         ErrorReason.ERROR_REASON_SEQUENCE_GAP,
                         "send the batch with sequence " + expected + " first: it has not arrived",
-                        Map.of("expected_sequence", expected));
+                        batch.getMayResume()
+                                ? Map.of("expected_sequence", expected, "may_resume", "true")
+                                : Map.of("expected_sequence", expected));
             case BATCH_RESULT_UNKNOWN_PRODUCER ->
                 Refusal.of(
                         ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER,

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A replica that can change its {@link GroupHost} while it is closed, so that its users can keep it. See {@link ReplicatedGroup} for threads. */
@@ -23,8 +24,8 @@ public final class MovableGroup implements ReplicatedGroup {
     }
 
     /** Continues on a host that has {@link GroupHost#adopt adopted} the closed replica. */
-    public void continueOn(GroupHost host) {
-        current = host.closed(group(), closedState());
+    public void continueOn(GroupHost host, ClosedState adopted) {
+        current = host.closed(group(), adopted);
         hasSharedLog = host.hasSharedLog();
     }
 
@@ -139,6 +140,11 @@ public final class MovableGroup implements ReplicatedGroup {
     }
 
     @Override
+    public EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException {
+        return current.readLog(applied, visitor);
+    }
+
+    @Override
     public CompletableFuture<Void> readBarrier() {
         return current.readBarrier();
     }
@@ -156,6 +162,11 @@ public final class MovableGroup implements ReplicatedGroup {
     @Override
     public List<Peer> members() {
         return current.members();
+    }
+
+    @Override
+    public List<Set<String>> voterSets() {
+        return current.voterSets();
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -106,10 +107,21 @@ public interface ReplicatedGroup {
     /** Requests a checkpoint if entries were applied since the last one. */
     CompletableFuture<Void> checkpoint();
 
+    /**
+     * Passes the commands after an applied entry to the visitor, also those that are not known to be committed. Blocks. The replica may be
+     * closed. If it is open and its log changes meanwhile, the call can fail.
+     *
+     * @return the last entry of the log; {@code applied} if there is no later one
+     */
+    EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException;
+
     // ---- members
 
     /** The voting members that the local replica knows. */
     List<Peer> members();
+
+    /** The sets of names of which a leader needs a majority each. There are two while the members change. */
+    List<Set<String>> voterSets();
 
     /** Raft index of the entry that defined the {@link #members}; 0 if there is none or the replica is closed. */
     long membersIndex();

@@ -3,6 +3,7 @@ package io.holdfast.consensus.schedule;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.CancelCommand;
@@ -93,6 +94,11 @@ public final class ScheduleTable implements ReplicatedTable {
             reply.addCancelled(remove(SchedulePosition.of(key)));
         }
         return reply.build();
+    }
+
+    @Override
+    public void recovered(Recovery recovery, long nowMs) {
+        nextNumber = recovery.ahead(nextNumber);
     }
 
     /** Schedules a record. {@link #flush} writes its row. */

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.OutboxRow;
@@ -26,6 +27,7 @@ import io.holdfast.internal.v1.Shipment;
 import io.holdfast.internal.v1.ShipmentEnd;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -153,6 +155,21 @@ public final class SessionTable implements ReplicatedTable {
 
     private static SessionStepResult.Builder result(SessionVerdict verdict) {
         return SessionStepResult.newBuilder().setVerdict(verdict);
+    }
+
+    /** Owners and packet ids may be out of date. A client's next message with a released id would count as a duplicate. */
+    @Override
+    public void recovered(Recovery recovery, long nowMs) {
+        lastNumber = recovery.ahead(lastNumber);
+        owners.keySet().forEach(owner -> rules.disconnectAll(owner, nowMs));
+        owners.clear();
+        for (SessionRows.Entry session : List.copyOf(rows.from("", true))) {
+            rows.put(session.row().toBuilder().clearReceived().build());
+        }
+        // Lost shipments may have fenced these.
+        List.copyOf(outbox.shipments()).forEach(shipment -> outbox.takeBack(shipment.getNumber()));
+        isDirty = true;
+        updateNumbers();
     }
 
     private long nextNumber() {

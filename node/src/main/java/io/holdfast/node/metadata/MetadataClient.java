@@ -64,7 +64,9 @@ public final class MetadataClient {
     /** Completes with the reply, or fails with a {@link Refusal}. */
     public CompletableFuture<MetadataReply> submit(MetadataCommand command, Duration timeout) {
         try {
-            FeatureLevel.requireFieldsOf(state.image(), command);
+            if (!command.hasBeginRecovery()) { // it raises the level itself
+                FeatureLevel.requireFieldsOf(state.image(), command);
+            }
         } catch (Refusal tooNew) {
             return CompletableFuture.failedFuture(tooNew);
         }

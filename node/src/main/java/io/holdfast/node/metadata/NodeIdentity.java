@@ -10,6 +10,8 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.Formation;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.NodesSection;
+import io.holdfast.internal.v1.RemovedNodeRow;
 import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.storage.state.StateTables;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The persistent identity of a node: its id and incarnation, its cluster, and its replicas. Stored in the state tables. Any thread. */
@@ -31,11 +34,13 @@ public final class NodeIdentity {
     private static final byte[] FORMATION = "formation".getBytes(UTF_8);
     private static final byte[] SCRUBBED = "scrubbed".getBytes(UTF_8);
     private static final byte[] RECOVERED = "recovered".getBytes(UTF_8);
+    private static final byte[] REMOVED = "removed".getBytes(UTF_8);
     private static final int INCARNATION_BYTES = 6;
 
     private final StateTables tables;
     private final NodeRow self;
     private volatile String clusterId = "";
+    private volatile Set<String> removedPeers = Set.of();
 
     private NodeIdentity(StateTables tables, NodeRow self) {
         this.tables = tables;
@@ -73,6 +78,10 @@ public final class NodeIdentity {
         NodeIdentity identity = new NodeIdentity(tables, self);
         Formation formation = identity.formation();
         identity.clusterId = formation == null ? "" : formation.getClusterId();
+        byte[] removed = tables.get(Table.NODE, REMOVED);
+        if (removed != null) {
+            identity.removedPeers = names(NodesSection.parseFrom(removed).getRemovedList());
+        }
         return identity;
     }
 
@@ -123,6 +132,27 @@ public final class NodeIdentity {
         if (formation != null && !formation.getHasChangedEngine()) {
             storeFormation(formation.toBuilder().setHasChangedEngine(true).build());
         }
+    }
+
+    /** Whether the Raft peer of this name was removed from the cluster. */
+    public boolean isRemoved(String peer) {
+        return removedPeers.contains(peer);
+    }
+
+    /** Stores the removed nodes, unless all are known. After a start, replicas open before the metadata are current. */
+    public synchronized void storeRemoved(List<RemovedNodeRow> removed) throws IOException {
+        Set<String> names = names(removed);
+        if (!removedPeers.containsAll(names)) {
+            NodesSection row = NodesSection.newBuilder().addAllRemoved(removed).build();
+            tables.write(new Update().put(Table.NODE, REMOVED, row.toByteArray()));
+            removedPeers = names;
+        }
+    }
+
+    private static Set<String> names(List<RemovedNodeRow> removed) {
+        return Peer.names(removed.stream()
+                .map(node -> new Peer(node.getNodeId(), node.getIncarnation(), ""))
+                .toList());
     }
 
     /** When the node last finished comparing all its data with the checksums; 0 if never. */

@@ -31,7 +31,7 @@ public final class ClusterPlans {
         for (NodeRow row : image.nodes().values()) {
             int id = row.getNodeId();
             NodeState state = cluster.state(id);
-            boolean up = !isDown.test(id);
+            boolean up = !isDown.test(id) && !cluster.isLost(id);
             String leaving = leaving(id, state);
             nodes.add(new PlannedNode(
                     id,

@@ -167,6 +167,7 @@ final class DeadLetterMover {
                 .setProducerId(ProducerIdSpace.deadLetters(group.getGroupId(), partition))
                 .setEpoch(letters.get(0).epoch())
                 .setFirstSequence(letters.get(0).sequence())
+                .setMayResume(true) // a recovered topic can lack earlier letters
                 .build();
         long after = next;
         return writer.append(topic, builder.build(), place).thenApply(ok -> after);

@@ -16,6 +16,7 @@ import io.holdfast.internal.v1.LastEntry;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
+import io.holdfast.internal.v1.RecoveryPhase;
 import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -53,6 +54,9 @@ public final class LocalReplicas {
     /** The hand-over for which a replica is sealed; see {@link ReplicaSeals}. Changed under the replica's monitor. */
     private final Map<GroupId, Long> seals = new ConcurrentHashMap<>();
 
+    /** The recovery for which a replica is sealed; see {@link ReplicaRecoveries}. Changed under the replica's monitor. */
+    private final Map<GroupId, Long> recoverySeals = new ConcurrentHashMap<>();
+
     /**
      * @param activator activates hibernated replicas; may be called as soon as a replica is added
      * @param openMax most open replicas on Ratis; each uses memory, threads and processor time
@@ -81,6 +85,10 @@ public final class LocalReplicas {
         return seals;
     }
 
+    Map<GroupId, Long> recoverySeals() {
+        return recoverySeals;
+    }
+
     static PartitionEngine engineOf(PartitionReplica replica) {
         return replica.hasSharedLog()
                 ? PartitionEngine.PARTITION_ENGINE_SHARED
@@ -88,8 +96,8 @@ public final class LocalReplicas {
     }
 
     /**
-     * Whether the partition has changed its engine without this replica. The replica was then no member of its group, and must be deleted
-     * before the node can get a new one.
+     * Whether the partition has changed its engine, or was recovered, without this replica. The replica is then no member of its group, and
+     * must be deleted before the node can get a new one.
      */
     public boolean isLeftBehind(PartitionReplica replica) {
         GroupId group = replica.group().group();
@@ -98,6 +106,11 @@ public final class LocalReplicas {
         }
         PartitionEngine here = engineOf(replica);
         PartitionAssignment partition = state.image().partition(group); // last, because the replica may just have moved
+        if (partition != null && recoverySeals.containsKey(group)) {
+            // Recovered metadata can lack a recovery. Its replicas then wait for the next one.
+            return partition.getRecovery().getPhase() == RecoveryPhase.RECOVERY_PHASE_DONE
+                    && partition.getRecovery().getId() >= recoverySeals.getOrDefault(group, Long.MAX_VALUE);
+        }
         return partition != null && Engines.of(partition, state.formedWith()) != here;
     }
 
@@ -122,6 +135,9 @@ public final class LocalReplicas {
         for (Map.Entry<GroupId, ReplicaRow> known : identity.replicas().entrySet()) {
             GroupId group = known.getKey();
             ReplicaRow row = known.getValue();
+            if (row.getSealedForRecovery() != 0) {
+                recoverySeals.put(group, row.getSealedForRecovery());
+            }
             if (!group.isPartition() || !row.getOpened()) {
                 continue;
             }
@@ -136,7 +152,7 @@ public final class LocalReplicas {
                     ? partitions.hibernated(host, group, closedState, activator)
                     : partitions.interrupted(host, group, closedState, activator);
             state.addReplica(group, replica);
-            if (!row.hasHibernation()) {
+            if (!row.hasHibernation() && row.getSealedForRecovery() == 0) {
                 interrupted.put(replica, replica.hasSharedLog() ? 0 : partitions.lastWrittenMs(group));
             }
         }
@@ -173,6 +189,12 @@ public final class LocalReplicas {
                     "try again in a moment: the partition moves to another engine",
                     SEALED_RETRY_AFTER);
         }
+        if (recoverySeals.containsKey(replica.group().group())) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again when holdfast cluster recover has ended: the partition has lost its majority",
+                    RETRY_AFTER);
+        }
         if (!replica.isOpen() && !replica.hasSharedLog() && !hasRoomOnRatis(forPeer)) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED,
@@ -188,7 +210,10 @@ public final class LocalReplicas {
     private void open(PartitionReplica replica) throws IOException {
         GroupId group = replica.group().group();
         synchronized (replica) {
-            if (replica.isOpen() || state.replica(group) != replica || seals.containsKey(group)) {
+            if (replica.isOpen()
+                    || state.replica(group) != replica
+                    || seals.containsKey(group)
+                    || recoverySeals.containsKey(group)) {
                 return;
             }
             Long failed = failedOpens.get(group);
@@ -374,6 +399,7 @@ public final class LocalReplicas {
                 partitions.delete(replica, damaged);
                 hosts.deleteOutside(group, engineOf(replica));
                 identity.deleteReplica(group);
+                recoverySeals.remove(group);
                 hosts.deleted(group);
                 LOG.info("deleted the replica of {}{}", group, damaged ? ", and kept its damaged files" : "");
             } catch (IOException e) {

@@ -30,6 +30,7 @@ import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadStreamRequest;
 import io.holdfast.v1.ReceiveRequest;
+import io.holdfast.v1.RecoveryServiceGrpc;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
@@ -236,6 +237,12 @@ final class AccessTable {
         put(ClusterServiceGrpc.getRaiseFeatureLevelMethod(), cluster(ACTION_OPERATE));
         put(ClusterServiceGrpc.getDescribeEngineMethod(), cluster(ACTION_DESCRIBE));
         put(ClusterServiceGrpc.getSetEngineMethod(), cluster(ACTION_OPERATE));
+        put(RecoveryServiceGrpc.getPlanRecoveryMethod(), cluster(ACTION_OPERATE));
+        put(
+                RecoveryServiceGrpc.getStartRecoveryMethod(),
+                one -> List.of(Need.cluster(ACTION_OPERATE), Need.cluster(ACTION_ALTER)));
+        put(RecoveryServiceGrpc.getDescribeRecoveryMethod(), cluster(ACTION_DESCRIBE));
+        put(RecoveryServiceGrpc.getFinishRecoveryMethod(), cluster(ACTION_OPERATE));
         put(ScrubServiceGrpc.getGetScrubStatusMethod(), cluster(ACTION_DESCRIBE));
         put(ScrubServiceGrpc.getStartScrubMethod(), cluster(ACTION_OPERATE));
         put(MetricServiceGrpc.getGetMetricHistoryMethod(), cluster(ACTION_DESCRIBE));

@@ -87,6 +87,11 @@ final class Coordinators {
         return node.forwarder().run(context, shard, () -> leading(shard).thenCompose(here), remote);
     }
 
+    /** Creates the shards if necessary. */
+    CompletableFuture<GroupId> shard(RequestContext context, String id) {
+        return shards.findOrCreate(context, id);
+    }
+
     /** @throws Refusal TRANSACTION_NOT_FOUND if no id was ever opened */
     GroupId existingShard(String id) {
         check(id);

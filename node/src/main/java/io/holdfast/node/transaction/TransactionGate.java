@@ -6,6 +6,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.EnlistRequest;
 import io.holdfast.internal.v1.EnlistResponse;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TransactionEnlist;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.node.peer.GrpcFutures;
@@ -99,9 +100,20 @@ public final class TransactionGate {
         return replica.ask(
                         OpenTransactions.TYPE, table -> Optional.ofNullable(table.stampOf(transaction.getProducerId())))
                 .filter(open -> open.getEpoch() == transaction.getEpoch()
-                        && open.getId().equals(transaction.getId()))
+                        && open.getId().equals(transaction.getId())
+                        && !mayHaveLostItsEnd(open, participant))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> enlisted(request));
+    }
+
+    /** Whether a transaction can be older than a recovery of the partition. The next one of a producer that keeps its epoch must not join it. */
+    private boolean mayHaveLostItsEnd(TransactionStamp open, GroupId participant) {
+        PartitionAssignment partition = node.state().image().partition(participant);
+        long timeoutMsMax = node.config().transactions().timeoutMax().toMillis();
+        return partition != null
+                && partition.hasRecovery()
+                && open.getDeadlineMs() - timeoutMsMax
+                        <= partition.getRecovery().getBeganMs();
     }
 
     /** If this fails, the participant may be enlisted, but nothing was written to it. */

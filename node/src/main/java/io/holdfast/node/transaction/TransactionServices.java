@@ -2,6 +2,7 @@ package io.holdfast.node.transaction;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.TransactionNodeServiceGrpc;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.ApiService;
@@ -11,9 +12,12 @@ import io.holdfast.node.request.RepeatedTask;
 /** Adds the services of transactions, and ends the overdue transactions that this node coordinates. */
 public final class TransactionServices implements AutoCloseable {
     private static final long TICK_MS = 100;
+    private static final long FORGOTTEN_TICK_MS = 5_000;
 
     private final TransactionGate gate;
     private final RepeatedTask ticks;
+    private final ForgottenTransactions forgotten;
+    private final RepeatedTask forgottenTicks;
 
     public TransactionServices(NodeContext node) {
         ParticipantLeaders participants = new ParticipantLeaders(node);
@@ -36,6 +40,13 @@ public final class TransactionServices implements AutoCloseable {
                 TICK_MS,
                 node.executor(),
                 node.timer());
+        forgotten = new ForgottenTransactions(node, coordinators, participants);
+        forgottenTicks = new RepeatedTask(
+                forgotten::tick,
+                () -> node.state().image().supports(FeatureLevel.THIRD),
+                FORGOTTEN_TICK_MS,
+                node.executor(),
+                node.timer());
         MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.transactions.active", (Gauge<Long>) coordinators::activeCount);
         registry.register(
@@ -47,8 +58,13 @@ public final class TransactionServices implements AutoCloseable {
         return gate;
     }
 
+    public ForgottenTransactions forgotten() {
+        return forgotten;
+    }
+
     @Override
     public void close() {
+        forgottenTicks.close();
         ticks.close();
     }
 }

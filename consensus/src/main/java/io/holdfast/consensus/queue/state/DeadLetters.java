@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue.state;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.internal.v1.DeadNumbers;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.DeathCause;
@@ -26,6 +27,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * with a new number, for the topic. So the target of a number never changes, and no two records get the same sequence.
  */
 public final class DeadLetters {
+    private static final int SKIPPED_EPOCHS = 1 << 16;
+
     private final NavigableMap<Long, DeadRecord> pending = new TreeMap<>();
     private final RangeSet<Long> redriven = TreeRangeSet.create();
     private long firstNumber;
@@ -33,7 +36,7 @@ public final class DeadLetters {
     private long topicId;
     private int epoch;
     private long base;
-    /** How many numbers were used for an exchange. */
+    /** How many numbers were used for an exchange, or skipped by a recovery. */
     private long routed;
 
     DeadLetters(long firstNumber) {
@@ -133,6 +136,21 @@ public final class DeadLetters {
             topicId = newTopicId;
             base = pending.isEmpty() ? nextNumber : pending.firstKey();
         }
+    }
+
+    /** In an epoch of lost entries, the topic would take new letters for duplicates. */
+    void skipEpochs(Recovery recovery) {
+        epoch = (int) recovery.ahead(epoch, SKIPPED_EPOCHS);
+    }
+
+    /** Continues after the numbers that lost entries may have used, with sequence 0. Call it with {@link #skipEpochs}. */
+    void renumber(Recovery recovery) {
+        List<DeadRecord> waiting = List.copyOf(pending.values());
+        pending.clear();
+        base = firstNumber + recovery.ahead(nextNumber - firstNumber);
+        routed += base - nextNumber + waiting.size();
+        nextNumber = base;
+        waiting.forEach(record -> add(record.toBuilder()));
     }
 
     boolean wasRedriven(long number) {

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue.state;
 
 import io.holdfast.consensus.component.AppliedEntry;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.DeathCause;
@@ -406,6 +407,24 @@ public final class QueueState {
             endLeases(startOfLog);
             progress.trim(startOfLog);
         }
+    }
+
+    /** Releases all leases but those of transactions, because their settlements may be lost. That does not count as a failure. */
+    void recovered(Recovery recovery) {
+        for (StatusRange run : progress.within(progress.floor(), progress.next())) {
+            if (run.status().phase() == RunPhase.RUN_PHASE_LEASED
+                    && run.status().frozenBy() == null) {
+                leases.ended(run, Outcome.OUTCOME_UNSPECIFIED);
+                progress.set(run, run.status().released());
+            }
+        }
+        skipIds(recovery);
+        dead.renumber(recovery);
+    }
+
+    void skipIds(Recovery recovery) {
+        leases.created(recovery.ahead(leases.nextId()));
+        dead.skipEpochs(recovery);
     }
 
     /** Ends the leases of records below this offset, without a settlement. */

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue.state;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
@@ -53,6 +54,9 @@ public final class QueueTable implements ReplicatedTable {
     private long clockMs;
     private volatile long sealedGroupId;
 
+    /** Number of the last recovery; 0 if there was none. */
+    private int lastRecovery;
+
     @Override
     public QueueReply apply(ByteString command, AppliedEntry entry) throws IOException {
         return QueueReply.newBuilder()
@@ -94,9 +98,7 @@ public final class QueueTable implements ReplicatedTable {
         if (operation.hasOpen()) {
             QueueOpen open = operation.getOpen();
             long start = Math.max(startOfLog, Math.min(endOfLog, open.getStartOffset()));
-            states.computeIfAbsent(
-                            groupId, id -> new QueueState(id, start, open.getFirstDeadNumber(), open.getSelective()))
-                    .passOver(skipped);
+            states.computeIfAbsent(groupId, id -> opened(id, start, open)).passOver(skipped);
             return result.build();
         }
         QueueState state = states.get(groupId);
@@ -133,6 +135,14 @@ public final class QueueTable implements ReplicatedTable {
             default -> throw new IllegalArgumentException("the operation is from a newer Holdfast version");
         }
         return result.build();
+    }
+
+    private QueueState opened(long groupId, long start, QueueOpen open) {
+        QueueState state = new QueueState(groupId, start, open.getFirstDeadNumber(), open.getSelective());
+        if (lastRecovery > 0) { // lost entries may have opened the group before
+            state.skipIds(new Recovery(lastRecovery));
+        }
+        return state;
     }
 
     private void seek(QueueState state, QueueSeek seek, AppliedEntry entry, QueueResult.Builder result) {
@@ -214,6 +224,13 @@ public final class QueueTable implements ReplicatedTable {
             }
         });
         return true;
+    }
+
+    @Override
+    public void recovered(Recovery recovery, long nowMs) {
+        lastRecovery = recovery.number();
+        states.values().forEach(state -> state.recovered(recovery));
+        dirty.addAll(states.keySet());
     }
 
     @Override
@@ -305,6 +322,7 @@ public final class QueueTable implements ReplicatedTable {
         QueueClockRow head = head(rows);
         QueueTable table = of(head.getClockMs(), List.of());
         table.sealedGroupId = head.getSealedGroupId();
+        table.lastRecovery = head.getRecovery();
         List<QueueRow.Builder> groups = new ArrayList<>();
         rows.readAll((key, value) -> {
             if (SnapshotStates.isKey(key)) {
@@ -346,13 +364,14 @@ public final class QueueTable implements ReplicatedTable {
 
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
-        if (clockMs > 0 || sealedGroupId != 0) {
+        if (clockMs > 0 || sealedGroupId != 0 || lastRecovery > 0) {
             rows.put(
                     checkpoint,
                     rows.headKey(),
                     QueueClockRow.newBuilder()
                             .setClockMs(clockMs)
                             .setSealedGroupId(sealedGroupId)
+                            .setRecovery(lastRecovery)
                             .build());
         }
         closed.forEach(state -> storeRuns(rows, checkpoint, state));

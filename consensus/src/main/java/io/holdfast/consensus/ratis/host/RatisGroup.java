@@ -2,6 +2,7 @@ package io.holdfast.consensus.ratis.host;
 
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
+import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.GroupFailure.Reason;
 import io.holdfast.consensus.raft.GroupId;
@@ -9,6 +10,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RaftBytes;
 import io.holdfast.consensus.ratis.RatisIds;
@@ -20,9 +22,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -196,6 +200,18 @@ final class RatisGroup implements ReplicatedGroup {
     }
 
     @Override
+    public List<Set<String>> voterSets() {
+        RaftServer.Division open = division;
+        RaftConfiguration voters = open == null ? null : open.getRaftConf();
+        return voters == null || voters.getPreviousPeers().isEmpty()
+                ? List.of(Peer.names(members()))
+                : Stream.of(voters.getCurrentPeers(), voters.getPreviousPeers())
+                        .map(peers ->
+                                Peer.names(peers.stream().map(RatisIds::peer).toList()))
+                        .toList();
+    }
+
+    @Override
     public long membersIndex() {
         RaftServer.Division open = division;
         return open == null ? 0 : Math.max(0, open.getRaftConf().getLogEntryIndex());
@@ -208,6 +224,12 @@ final class RatisGroup implements ReplicatedGroup {
                 submit(message, RaftClientRequest.writeRequestType()),
                 message::isAppended,
                 reply -> RaftBytes.buffer(reply.getMessage().getContent()));
+    }
+
+    @Override
+    public EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException {
+        EntryId last = new ClosedRatisLog(host.folder(group)).forEachAfter(applied.index(), visitor);
+        return last.equals(EntryId.NONE) ? applied : last;
     }
 
     @Override

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
@@ -69,6 +70,8 @@ public final class RatisHost implements GroupHost, Closeable {
     private final Set<GroupId> accepted = ConcurrentHashMap.newKeySet();
     /** Groups that open share it, and the host takes it alone to close: Ratis cannot close a group that is half open. */
     private final ReadWriteLock opening = new ReentrantReadWriteLock();
+
+    private volatile Predicate<String> removedPeers = name -> false;
 
     /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. */
     public RatisHost(Peer self, String bindHost, int bindPort, Path storage, RaftSettings settings) throws IOException {
@@ -110,6 +113,7 @@ public final class RatisHost implements GroupHost, Closeable {
                 Math.min(HEARTBEAT_TICK_MS, settings.electionTimeoutMin().toMillis() / 8),
                 settings.electionTimeoutMax().toMillis(),
                 id -> accepted.contains(RatisIds.group(id)),
+                name -> removedPeers.test(name),
                 otherProtocols,
                 tls));
         Parameters parameters = TransportType.use(properties, transport);
@@ -143,6 +147,11 @@ public final class RatisHost implements GroupHost, Closeable {
     /** Accepts connections of another protocol on the Raft port: those that begin with this preamble, which is removed. */
     public void serve(long preamble, Consumer<Channel> protocol) {
         otherProtocols.put(preamble, protocol);
+    }
+
+    /** Refuses the requests of the peers with these names. */
+    public void refuse(Predicate<String> removed) {
+        removedPeers = removed;
     }
 
     /** Accepts connections of other nodes from now on. */

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Two kinds of requests are refused before Raft sees them. The first is a request for another incarnation of this node: its votes and
  * log are lost, and this incarnation must not answer for it. The second is a request for a group that is not open or is just being opened,
- * because Ratis fails if it receives requests while a group starts. All requests of a node of another cluster are refused too.
+ * because Ratis fails if it receives requests while a group starts. All requests of a removed node, or of a node of another
+ * cluster, are refused too.
  */
 final class InboundCalls extends FrameReader {
     private static final Logger LOG = LoggerFactory.getLogger(InboundCalls.class);
@@ -46,6 +47,7 @@ final class InboundCalls extends FrameReader {
     private final GroupServers servers;
     private final Function<RaftServer.Division, CompletableFuture<Void>> confirmLeader;
     private final Predicate<RaftGroupId> openGroups;
+    private final Predicate<String> removedPeers;
     private final UnflushedAppends unflushed;
     private final Executor blocking;
     private final Outbox outbox;
@@ -60,6 +62,7 @@ final class InboundCalls extends FrameReader {
             GroupServers servers,
             Function<RaftServer.Division, CompletableFuture<Void>> confirmLeader,
             Predicate<RaftGroupId> openGroups,
+            Predicate<String> removedPeers,
             UnflushedAppends unflushed,
             Executor blocking,
             int bodyBytesMax) {
@@ -70,6 +73,7 @@ final class InboundCalls extends FrameReader {
         this.servers = servers;
         this.confirmLeader = confirmLeader;
         this.openGroups = openGroups;
+        this.removedPeers = removedPeers;
         this.unflushed = unflushed;
         this.blocking = blocking;
         this.outbox = new Outbox(channel);
@@ -233,6 +237,10 @@ final class InboundCalls extends FrameReader {
     private void check(RaftRpcRequestProto request) throws IOException {
         if (ClusterIds.differ(clusterId, callersCluster)) { // after a close, the caller would connect again at once
             throw new IOException(ClusterIds.refusal(clusterId, callersCluster));
+        }
+        String caller = request.getRequestorId().toStringUtf8();
+        if (removedPeers.test(caller)) {
+            throw new IOException(caller + " was removed from the cluster");
         }
         RaftPeerId addressee = RaftPeerId.valueOf(request.getReplyId());
         if (!addressee.equals(self)) {

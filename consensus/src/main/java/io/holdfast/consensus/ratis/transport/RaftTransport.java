@@ -75,6 +75,7 @@ public final class RaftTransport implements RaftServerRpc {
                                                     settings.servers(),
                                                     RaftTransport.this::confirmLeader,
                                                     settings.openGroups(),
+                                                    settings.removedPeers(),
                                                     unflushed,
                                                     threads.blocking,
                                                     settings.messageBytesMax())));

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeatTickMs interval at which due heartbeats are sent
  * @param silenceMsMax a leader steps down if a majority has not answered for this long
  * @param openGroups the groups that accept requests from peers
+ * @param removedPeers the names of peers whose requests are refused
  * @param otherProtocols what accepts connections that begin with these eight bytes
  * @param tls null if connections are not encrypted
  */
@@ -31,5 +32,6 @@ public record TransportSettings(
         long heartbeatTickMs,
         long silenceMsMax,
         Predicate<RaftGroupId> openGroups,
+        Predicate<String> removedPeers,
         Map<Long, Consumer<Channel>> otherProtocols,
         @Nullable TransportTls tls) {}

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.TransactionAnswer;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -37,6 +39,9 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
     /** A new id removes at most this many unused ones, so that no entry takes long. */
     private static final int REMOVALS_MAX = 16;
 
+    /** A shard has 44 bits for its producers. */
+    private static final long SKIPPED_PRODUCERS = 1L << 32;
+
     private final NavigableMap<String, TransactionalId> ids = new TreeMap<>();
     private final NavigableMap<String, TransactionalId> active = new TreeMap<>();
     private final NavigableSet<TransactionalId> idle =
@@ -46,6 +51,7 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
 
     private long producersIssued;
     private long transactionsBegun;
+    private boolean isHeadDirty;
     private volatile int activeCount;
 
     @Override
@@ -115,6 +121,18 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
                 .build();
     }
 
+    @Override
+    public void recovered(Recovery recovery, long nowMs) {
+        producersIssued = recovery.ahead(producersIssued, SKIPPED_PRODUCERS);
+        transactionsBegun = recovery.ahead(transactionsBegun);
+        isHeadDirty = true;
+        for (TransactionalId id : List.copyOf(ids.values())) {
+            remove(id);
+            id.recovered();
+            add(id);
+        }
+    }
+
     private void add(TransactionalId id) {
         ids.put(id.id(), id);
         if (id.isOpen() || id.isEnding()) {
@@ -179,9 +197,10 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
 
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
-        if (dirty.isEmpty()) {
+        if (dirty.isEmpty() && !isHeadDirty) {
             return;
         }
+        isHeadDirty = false;
         rows.put(
                 checkpoint,
                 rows.headKey(),

@@ -188,11 +188,29 @@ final class TransactionalId {
 
     TransactionAnswer finish(long number) {
         if (isEnding() && number == stamp().getNumber()) {
-            row.clearActive();
-            participants.clear();
-            consumerGroups.clear();
+            forgetActive();
         }
         return done();
+    }
+
+    /**
+     * Fences all instances, because the shard cannot know which is the newest, nor what became of their transactions. It forgets an open
+     * transaction, so that the participants list it when they abort it.
+     */
+    void recovered() {
+        if (isOpen()) {
+            forgetActive();
+        }
+        long producerId = numbers.nextProducerId(row.getCurrent().getProducerId());
+        ProducerEpoch next =
+                ProducerEpoch.newBuilder().setProducerId(producerId).build();
+        row.setFirstProducerId(producerId).setCurrent(next).setTakenOver(next);
+    }
+
+    private void forgetActive() {
+        row.clearActive();
+        participants.clear();
+        consumerGroups.clear();
     }
 
     void use(long nowMs) {

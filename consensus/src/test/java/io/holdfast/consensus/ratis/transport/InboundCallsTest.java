@@ -31,6 +31,7 @@ class InboundCallsTest {
                         },
                         division -> CompletableFuture.completedFuture(null),
                         group -> false,
+                        "9-removed"::equals,
                         new UnflushedAppends(1_000),
                         Runnable::run,
                         1 << 20));

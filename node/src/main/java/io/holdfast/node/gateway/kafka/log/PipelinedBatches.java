@@ -126,9 +126,12 @@ final class PipelinedBatches {
         return error != null && KafkaErrors.isTemporary(error);
     }
 
+    /** Also true if a recovered partition has lost the producer's last batches. */
     private static boolean isUnknownProducer(Outcome result) {
         ItemError error = result.error();
-        return error != null && error.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER;
+        return error != null
+                && (error.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER
+                        || error.containsMetadata("may_resume"));
     }
 
     private static Outcome refusal(ErrorReason reason, String message) {

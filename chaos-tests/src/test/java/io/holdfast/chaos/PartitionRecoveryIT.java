@@ -1,0 +1,266 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.client.ClientSettings;
+import io.holdfast.client.GroupConsumer;
+import io.holdfast.client.GroupConsumerSettings;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.NodeDescription;
+import io.holdfast.client.NodeState;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.QueueLeases;
+import io.holdfast.client.Reader;
+import io.holdfast.client.ReaderSettings;
+import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.Settlement;
+import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Partitions on nodes 3 to 5 lose their majority twice. Nodes 1 and 2 keep that of the metadata. Each test continues the one before. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("both-engines")
+class PartitionRecoveryIT {
+    private static final long SKIP = 1_000_000_000;
+    private static final Duration LONG = Duration.ofMinutes(14);
+
+    private static EmbeddedCluster cluster;
+    private static HoldfastClient client;
+    private static Producer producer;
+    private static Producer transactional;
+    private static KafkaProducer<String, String> kafka;
+    private static GroupConsumer consumer;
+    private static QueueLeases worker;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = EmbeddedCluster.startWith(5, List.of(RunningCluster.KAFKA));
+        client = HoldfastClient.connect(ClientSettings.builder(cluster.address(1))
+                .requestTimeout(PATIENCE)
+                .build());
+        await(
+                "all nodes",
+                PATIENCE,
+                () -> client.cluster().describe().nodes().stream()
+                                .filter(NodeDescription::reachable)
+                                .count()
+                        == 5);
+        List.of(1, 2).forEach(node -> client.cluster().setNodeState(node, NodeState.CORDONED));
+        List.of("native", "kafka", "jobs", "ledger", "unused")
+                .forEach(topic -> client.topics().create(topic, 1, 3));
+        client.queueGroups().create("jobs", "g", QueueGroupConfig.builder().build());
+        ProducerSettings patient =
+                ProducerSettings.builder().deliveryTimeout(PATIENCE).build();
+        producer = client.newProducer(patient);
+        transactional = client.newTransactionalProducer(new TransactionSettings("bookkeeper", LONG), patient);
+        kafka = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.kafkaAddresses()), new StringSerializer(), new StringSerializer());
+        consumer = client.newGroupConsumer(GroupConsumerSettings.builder("readers", "native")
+                .pollTimeout(LONG)
+                .build());
+        worker = client.queueLeases("jobs", "g", "worker");
+    }
+
+    @AfterAll
+    static void stop() {
+        kafka.close(Duration.ZERO);
+        client.close();
+        cluster.passed();
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void shouldRefuseNodesThatHaveTheirData() {
+        assertThat(client.cluster().recovery().plan(List.of(4), 0, false).obstacles())
+                .singleElement()
+                .asString()
+                .contains("node 4", "has its data");
+        recover(1, "--lost", "4,5", "--yes");
+        assertThatThrownBy(() -> client.cluster().recovery().plan(List.of(9), 0, false))
+                .hasMessageContaining("no node 9");
+        assertThatThrownBy(() -> client.cluster().recovery().plan(List.of(4), 5, false))
+                .hasMessageContaining("skip from");
+        assertThatThrownBy(() -> client.cluster().recovery().plan(List.of(4), 0, true))
+                .hasMessageContaining("--skip");
+    }
+
+    @Test
+    @Order(2)
+    void shouldContinueFromASurvivorThatLags() throws Exception {
+        useAllClients("kept");
+        Transaction undecided = transactional.beginTransaction();
+        undecided.send(record("ledger", "undecided")).join();
+        List.of("native", "kafka", "jobs", "ledger")
+                .forEach(topic -> cluster.awaitCaughtUp(client, 3, topic, 0, 1, PATIENCE));
+        awaitEqualReplicas();
+        cluster.stop(3);
+        useAllClients("lost");
+        undecided.commit();
+        List.of(4, 5).forEach(cluster::stop);
+        cluster.start(3);
+
+        assertThat(client.cluster().recovery().plan(List.of(4), 0, false).partitions())
+                .as("node 5 may return")
+                .isEmpty();
+        assertThat(recover(1, "--lost", "4,5"))
+                .containsPattern("native/0 +node 3 +0 +2\\S+ +offsets from 1 +1000000001");
+        assertThat(recover(0, "--lost", "4,5", "--plan", "-o", "json"))
+                .contains("\"topic\":\"native\",\"partition\":0,\"survivor\":3,\"last_offset\":0");
+        client.cluster().recovery().start(client.cluster().recovery().plan(List.of(4, 5), 0, false));
+        cluster.restart(3);
+        assertThat(recover(0, "--lost", "4,5", "--yes")).containsPattern("bookkeeper +ledger/0 +0");
+
+        useAllClients("new");
+        assertThat(records("native")).containsExactly("0 kept", SKIP + 1 + " new");
+        assertThat(records("kafka")).containsExactly("0 kept", SKIP + 1 + " new");
+        assertThat(send("unused", "first")).isEqualTo(SKIP);
+    }
+
+    @Test
+    @Order(3)
+    void shouldFenceTransactionalProducersAndAcceptTheirSuccessors() {
+        assertThatThrownBy(() -> commit(transactional, "fenced")).isInstanceOf(HoldfastException.class);
+        try (Producer successor = client.newTransactionalProducer("bookkeeper")) {
+            commit(successor, "new");
+        }
+        await("the commit", PATIENCE, () -> records("ledger").equals(List.of(SKIP + 1 + " new")));
+    }
+
+    @Test
+    @Order(4)
+    void shouldRestoreTheCopiesOnNodesThatReturnEmpty() {
+        replaceDisks(4, 5);
+
+        awaitEqualReplicas();
+
+        assertThat(recover(0, "--lost", "4,5")).contains("no partition needs");
+    }
+
+    @Test
+    @Order(5)
+    void shouldRecoverAgainAfterTheLostNodesHaveReturnedEmpty() throws Exception {
+        client.topics().create("single", 1, 1);
+        send("single", "lost");
+        int first = client.topics().partitions("single").get(0).replicaNodes().get(0);
+        int second = first == 3 ? 4 : 3;
+        String lost = first + "," + second;
+        replaceDisks(first, second);
+        await(
+                "a plan",
+                PATIENCE,
+                () -> !client.cluster()
+                        .recovery()
+                        .plan(List.of(first, second), 0, false)
+                        .partitions()
+                        .isEmpty());
+
+        assertThat(recover(1, "--lost", lost, "--yes")).containsPattern("single/0 +none .* everything");
+        recover(0, "--lost", lost, "--yes", "--accept-empty", "--skip", "5000000000");
+
+        useAllClients("last");
+        assertThat(records("kafka")).containsExactly("0 kept", SKIP + 1 + " new", 6 * SKIP + 2 + " last");
+        assertThat(send("single", "first")).isEqualTo(5 * SKIP);
+    }
+
+    /** Sends the value with each producer, and waits until it has reached the consumer and, through the worker, the dead letters. */
+    private static void useAllClients(String value) throws Exception {
+        send("native", value);
+        send("jobs", value);
+        kafka.send(new org.apache.kafka.clients.producer.ProducerRecord<>("kafka", value))
+                .get();
+        await(
+                "the consumer to get " + value,
+                PATIENCE,
+                () -> consumer.poll(Duration.ofMillis(100)).stream()
+                        .anyMatch(one -> value(one).equals(value)));
+        await("the dead letter " + value, PATIENCE, () -> {
+            worker.poll(10, Duration.ofMillis(100), null)
+                    .forEach(job -> worker.settle(job, Settlement.Outcome.REJECT, null, "test"));
+            return client.deadLetters("jobs", "g").list().stream()
+                    .anyMatch(letter -> value(letter.record()).equals(value));
+        });
+    }
+
+    private static void replaceDisks(Integer... nodes) {
+        List.of(nodes).forEach(cluster::stop);
+        for (int node : nodes) {
+            LocalCluster.deleteTree(cluster.dataDirectory(node));
+            cluster.start(node);
+        }
+    }
+
+    /** Waits until nodes 3 to 5 vote on the metadata and in all partitions, and have applied the same entries. */
+    private static void awaitEqualReplicas() {
+        await(
+                "equal replicas",
+                PATIENCE,
+                () -> Stream.of(3, 4, 5)
+                                .map(node -> client.cluster().describe(cluster.address(node)).replicas().stream()
+                                        .filter(replica -> replica.role() != ReplicaRole.JOINING)
+                                        .map(replica -> replica.partition() + " " + replica.appliedIndex())
+                                        .collect(Collectors.toSet()))
+                                .distinct()
+                                .count()
+                        == 1);
+    }
+
+    private static String recover(int exitCode, String... options) {
+        return CommandLineRun.run(
+                exitCode,
+                Stream.concat(Stream.of("cluster", "recover", "-a", cluster.address(1)), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private static void commit(Producer with, String value) {
+        Transaction transaction = with.beginTransaction();
+        transaction.send(record("ledger", value));
+        transaction.commit();
+    }
+
+    private static long send(String topic, String value) {
+        return producer.send(record(topic, value)).join().offset();
+    }
+
+    private static ProducerRecord record(String topic, String value) {
+        return ProducerRecord.of(topic, null, value.getBytes(UTF_8));
+    }
+
+    private static String value(ReceivedRecord record) {
+        return new String(record.value(), UTF_8);
+    }
+
+    private static List<String> records(String topic) {
+        List<String> records = new ArrayList<>();
+        try (Reader reader = client.newReader(ReaderSettings.of(topic))) {
+            reader.forEach(record -> records.add(record.offset() + " " + value(record)));
+        }
+        return records;
+    }
+}

@@ -1,0 +1,86 @@
+package io.holdfast.cli;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.client.RecoveryAdmin;
+import io.holdfast.client.RecoveryPlan;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The plan and the result of a recovery, as text and as JSON. */
+final class RecoveryText {
+    private RecoveryText() {}
+
+    static void print(RecoveryPlan plan) {
+        if (plan.partitions().isEmpty()) {
+            Output.line("no partition needs a new recovery");
+            return;
+        }
+        Table table = new Table("PARTITION", "SURVIVOR", "LAST OFFSET", "LAST RECORD", "MAY BE LOST", "CONTINUES AT");
+        for (RecoveryPlan.Partition one : plan.partitions()) {
+            table.row(
+                    one.topic() + "/" + one.partition(),
+                    one.survivor() == 0 ? "none" : "node " + one.survivor(),
+                    Objects.toString(lastOffset(one), "-"),
+                    Objects.toString(one.lastAppendTime(), "-"),
+                    one.survivor() == 0
+                            ? "everything"
+                            : isShard(one) ? "the last changes" : "offsets from " + one.endOffset(),
+                    one.nextOffset());
+        }
+        table.print();
+        Output.line("");
+        Output.lines(plan.warnings());
+    }
+
+    private static @Nullable Long lastOffset(RecoveryPlan.Partition partition) {
+        return partition.endOffset() == 0 ? null : partition.endOffset() - 1;
+    }
+
+    /** Shards of groups, sessions and transactions have state instead of records. */
+    private static boolean isShard(RecoveryPlan.Partition partition) {
+        return partition.topic().startsWith("__holdfast") && partition.lastAppendTime() == null;
+    }
+
+    static void printResult(RecoveryPlan plan, List<RecoveryAdmin.Abort> aborts) {
+        if (!aborts.isEmpty()) {
+            Output.line("these transactions were aborted, but other partitions may have committed them:");
+            Table table = new Table("TRANSACTIONAL ID", "PARTITION", "FIRST OFFSET");
+            aborts.forEach(one -> table.row(
+                    one.transactionalId(),
+                    one.topic() + "/" + one.partition(),
+                    Objects.toString(one.firstOffset(), "-")));
+            table.print();
+        }
+        Output.line(
+                plan.partitions().isEmpty()
+                        ? "no recovery is under way"
+                        : "recovered " + plan.partitions().size()
+                                + " partitions; holdfast doctor shows when they have all their replicas again");
+    }
+
+    static String json(RecoveryPlan plan, boolean isRecovered, List<RecoveryAdmin.Abort> aborts) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("recovered", isRecovered);
+        ArrayNode partitions = json.putArray("partitions");
+        plan.partitions()
+                .forEach(one -> partitions
+                        .addObject()
+                        .put("topic", one.topic())
+                        .put("partition", one.partition())
+                        .put("survivor", one.survivor() == 0 ? null : Integer.valueOf(one.survivor()))
+                        .put("last_offset", lastOffset(one))
+                        .put("last_record_time", Objects.toString(one.lastAppendTime(), null))
+                        .put("next_offset", one.nextOffset()));
+        plan.warnings().forEach(json.putArray("warnings")::add);
+        plan.obstacles().forEach(json.putArray("obstacles")::add);
+        ArrayNode aborted = json.putArray("aborted_transactions");
+        aborts.forEach(one -> aborted.addObject()
+                .put("transactional_id", one.transactionalId())
+                .put("topic", one.topic())
+                .put("partition", one.partition())
+                .put("first_offset", one.firstOffset()));
+        return json.toString();
+    }
+}

@@ -1,0 +1,41 @@
+package io.holdfast.client;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a recovery would do.
+ *
+ * @param id stands for the lost data directories, the partitions and their survivors
+ * @param lostNodes as requested
+ * @param skip as requested
+ * @param acceptEmpty as requested
+ * @param partitions that have lost their majority, and whose recovery is not under way
+ * @param warnings what may be lost, and what else changes
+ * @param obstacles why the recovery cannot start
+ */
+public record RecoveryPlan(
+        String id,
+        List<Integer> lostNodes,
+        long skip,
+        boolean acceptEmpty,
+        List<Partition> partitions,
+        List<String> warnings,
+        List<String> obstacles) {
+    /**
+     * A partition that has lost its majority.
+     *
+     * @param survivor the node with the most complete replica; 0 if there is none
+     * @param endOffset the survivor has no record from this offset on
+     * @param lastAppendTime of its last record; null if it has none
+     * @param nextOffset of the first new record
+     */
+    public record Partition(
+            String topic,
+            int partition,
+            int survivor,
+            long endOffset,
+            @Nullable Instant lastAppendTime,
+            long nextOffset) {}
+}

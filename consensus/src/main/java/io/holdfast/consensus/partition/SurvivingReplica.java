@@ -1,0 +1,175 @@
+package io.holdfast.consensus.partition;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.raft.ClosedState;
+import io.holdfast.consensus.raft.EntryId;
+import io.holdfast.consensus.raft.EntryLog;
+import io.holdfast.consensus.raft.GroupHost;
+import io.holdfast.consensus.raft.Peer;
+import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.internal.v1.BatchHeader;
+import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.internal.v1.PartitionCheckpoint;
+import io.holdfast.internal.v1.PartitionCommand;
+import io.holdfast.storage.log.BatchEntry;
+import io.holdfast.storage.log.DamagedLogException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The data of a replica whose group has no majority, so that Raft applies no further entries (docs/design/recovery.md). It reads the Raft log
+ * itself. Methods block. One thread at a time per replica, which must not be opened or closed meanwhile.
+ */
+public final class SurvivingReplica {
+    /** A former member that still has its replica must not take its own log for the longer one. */
+    private static final long SKIPPED_ENTRIES = 1_000_000_000;
+
+    private final PartitionHost partitions;
+    private final PartitionReplica replica;
+    private final ReplicatedGroup group;
+
+    /**
+     * Where the replica ends with all entries of its Raft log.
+     *
+     * @param offset too high if some of the batches that are not applied yet are duplicates, or will be refused
+     * @param appendMs of the last record; 0 if there is none
+     */
+    public record End(EntryId entry, long offset, long appendMs) {}
+
+    public SurvivingReplica(PartitionHost partitions, PartitionReplica replica) {
+        this.partitions = partitions;
+        this.replica = replica;
+        this.group = replica.group();
+    }
+
+    public End end() throws IOException {
+        PartitionMachine open = replica.lifecycle().machine();
+        EntryId applied = open == null ? checkpointed() : open.lastApplied();
+        long appliedOffset = replica.ask(machine -> machine.log().nextOffset(), HibernatedLog::nextOffset);
+        Appends rest = new Appends(appliedOffset);
+        EntryId last = group.readLog(applied, rest);
+        return new End(
+                last.index() < 0 ? EntryId.NONE : last,
+                rest.endOffset,
+                rest.lastMs != 0 ? rest.lastMs : lastAppendMs(appliedOffset));
+    }
+
+    private EntryId checkpointed() throws IOException {
+        PartitionCheckpoint checkpoint = partitions.rows(group.group()).checkpoint();
+        return checkpoint == null
+                ? new EntryId(0, -1)
+                : new EntryId(checkpoint.getAppliedTerm(), checkpoint.getAppliedIndex());
+    }
+
+    private long lastAppendMs(long endOffset) throws IOException {
+        try {
+            long end = replica.log().recordsEnd(endOffset);
+            List<BatchEntry> last = end <= replica.log().startOffset()
+                    ? List.of()
+                    : replica.log().look(end - 1, end, 1).batches();
+            return last.isEmpty() ? 0 : last.get(0).appendMs();
+        } catch (DamagedLogException | Refusal reported) { // the other records can still be recovered
+            return 0;
+        } finally {
+            replica.closeIfUnused(0);
+        }
+    }
+
+    /**
+     * Checks the files of the closed replica. Damaged records are reported as by a read.
+     *
+     * @throws IOException if the replica cannot be opened
+     */
+    public void verify() throws IOException {
+        offline(machine -> {
+            try (StoredCheckpoint stored = machine.stored()) {
+                stored.verify(true);
+            } catch (DamagedLogException e) {
+                replica.log().reported(e);
+            }
+        });
+    }
+
+    /**
+     * Makes the closed replica the only member of its group. After a failure or a crash, it must not be opened until a repeated call has
+     * succeeded.
+     *
+     * @param partition whose recovery has chosen this replica
+     * @param host of the replica
+     */
+    public void continueAlone(PartitionAssignment partition, GroupHost host, Peer self) throws IOException {
+        long term = partition.getRecovery().getTerm();
+        if (partition.getRecovery().hasEmptyOn()) {
+            group.delete();
+            partitions.deleteData(group.group(), replica.damage() != null || replica.highWatermark() > 0);
+        }
+        if (checkpointed().term() < term) {
+            offline(machine -> {
+                // A follower can have acknowledged entries without knowing that they are committed.
+                EntryId last = group.readLog(machine.lastApplied(), machine::apply);
+                machine.recover(partition, new EntryId(term, last.index() + SKIPPED_ENTRIES));
+            });
+        }
+        partitions.restartLog(replica, host, new ClosedState(term, checkpointed(), List.of(self)));
+    }
+
+    private interface Work {
+        void with(PartitionMachine machine) throws IOException;
+    }
+
+    /** Opens the state machine without its group. */
+    private void offline(Work work) throws IOException {
+        replica.opening();
+        PartitionMachine machine = partitions.machine(replica, new LogEnds());
+        try {
+            machine.open(new LogWithoutGroup(group, checkpointed()));
+            work.with(machine);
+        } catch (IOException | RuntimeException e) {
+            replica.failed(e.toString());
+            throw e;
+        } finally {
+            machine.close();
+            replica.closed(partitions.hibernatedLog(group.group()));
+        }
+    }
+
+    private record LogWithoutGroup(ReplicatedGroup group, EntryId checkpoint) implements EntryLog {
+        @Override
+        public void forEachAfter(long checkpointIndex, Visitor visitor) throws IOException {
+            group.readLog(checkpoint, visitor);
+        }
+
+        @Override
+        public boolean contains(EntryId entry) {
+            throw new UnsupportedOperationException("no leader reaches a closed replica");
+        }
+
+        @Override
+        public long[] followerEnds() {
+            return new long[0];
+        }
+    }
+
+    /** Adds up the records of entries without applying them. */
+    private static final class Appends implements EntryLog.Visitor {
+        private long endOffset;
+        private long lastMs;
+
+        Appends(long endOffset) {
+            this.endOffset = endOffset;
+        }
+
+        @Override
+        public void visit(EntryId id, ByteBuffer bytes) throws IOException {
+            PartitionCommand command = CommandBytes.parse(bytes);
+            endOffset = Math.max(endOffset, command.getAppend().getBeginOffset());
+            for (BatchHeader batch : command.getAppend().getBatchesList()) {
+                if (!batch.hasScheduled()) {
+                    endOffset += (long) batch.getGapBefore() + batch.getRecordCount();
+                    lastMs = command.getNowMs();
+                }
+            }
+        }
+    }
+}
