@@ -192,6 +192,7 @@ class DedupIT extends SharedCluster {
             int more = target + 100;
             TestCluster.await("some more", TestCluster.PATIENCE, () -> done.get() >= more);
             cluster.restart(leader);
+            cluster.node(leader).awaitReady(TestCluster.PATIENCE); // or the next kill takes the majority
         }
         for (Thread thread : threads) {
             thread.join(TestCluster.PATIENCE.toMillis());
