@@ -148,6 +148,7 @@ public final class LogOperations {
         CompletableFuture<ReadResponse> read = onReplica(
                 context,
                 group,
+                request.getConsistency().hasAny(),
                 () -> reads.read(group, request, context.deadlineNanos()),
                 leader -> LogServiceGrpc.newFutureStub(leader).read(request));
         CompletableFuture<ReadResponse> answer = intact.orElsewhere(
@@ -177,6 +178,7 @@ public final class LogOperations {
         CompletableFuture<ReadLastValuesResponse> read = onReplica(
                 context,
                 group,
+                request.getConsistency().hasAny(),
                 () -> lastValues.read(group, request, context.deadlineNanos()),
                 leader -> LogServiceGrpc.newFutureStub(leader).readLastValues(request));
         return intact.orElsewhere(
@@ -254,6 +256,7 @@ public final class LogOperations {
             one = onReplica(
                     context,
                     group,
+                    false,
                     () -> {
                         PartitionReplica replica = reads.replica(group);
                         return replica.barrier()
@@ -280,14 +283,21 @@ public final class LogOperations {
                 .setSkippedBefore(replica.log().skipped().within(replica.log().startOffset(), offset));
     }
 
-    /** Runs a read on the local replica if there is one, even if another node leads. */
+    /**
+     * Runs a read on the local replica if there is one, even if another node leads.
+     *
+     * @param acceptsAny whether a replica will do that still waits for its copy
+     */
     private <T> CompletableFuture<T> onReplica(
             RequestContext context,
             GroupId group,
+            boolean acceptsAny,
             Supplier<CompletableFuture<T>> local,
             Function<Channel, ListenableFuture<T>> remote) {
         PartitionReplica replica = node.state().replica(group);
-        return replica != null && replica.damage() == null
+        return replica != null
+                        && replica.damage() == null
+                        && (acceptsAny || node.state().health().substituteFor(group) == 0)
                 ? node.forwarder().retry(context, local)
                 : node.forwarder().run(context, group, local, remote);
     }

@@ -125,6 +125,14 @@ public final class ClusterHealth {
         return report(node).getMetadataVersion() == 0 ? REPLICA_STATE_STARTING : REPLICA_STATE_IN_SYNC;
     }
 
+    /** Another node that is in sync, if the replica on this node is no member of its group yet. Otherwise 0. */
+    public int substituteFor(GroupId group) {
+        ReplicaState own = reportedState(group, state.nodeId());
+        return own == REPLICA_STATE_EMPTY || own == REPLICA_STATE_JOINING
+                ? of(group).inSync().stream().findFirst().orElse(0)
+                : 0;
+    }
+
     /** The partitions that are not healthy, with those of system topics. */
     public Map<TopicPartition, GroupHealth> impaired() {
         Map<TopicPartition, GroupHealth> impaired = new LinkedHashMap<>();

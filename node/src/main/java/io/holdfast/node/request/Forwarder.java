@@ -20,6 +20,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -228,6 +229,8 @@ public final class Forwarder {
         private final long deadlineNanos;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private int tries;
+        /** The leader that the last refusal has named; 0 if it has named none. */
+        private int hinted;
 
         Attempt(
                 RequestContext context,
@@ -270,7 +273,7 @@ public final class Forwarder {
             if (context.isForwarded() || wanted == null) {
                 return local.get();
             }
-            int leader = state.leader(wanted);
+            int leader = leaderOrSubstitute(wanted);
             if (leader == state.nodeId() || (leader == 0 && state.replica(wanted) != null)) {
                 return local.get();
             }
@@ -282,6 +285,17 @@ public final class Forwarder {
             metrics.forwarded.inc();
             return remote.apply(address)
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withDetails(failure)));
+        }
+
+        /** A replica that waits for its copy hears from no leader, and can wait for a long time. */
+        private int leaderOrSubstitute(GroupId wanted) {
+            int leader = state.leader(wanted);
+            PartitionReplica replica = state.replica(wanted);
+            if (replica == null || replica.group().leaderNode() != 0) {
+                return leader;
+            }
+            int substitute = state.health().substituteFor(wanted);
+            return substitute == 0 ? leader : hinted != 0 ? hinted : substitute;
         }
 
         private int anyReplica(GroupId wanted) {
@@ -325,8 +339,10 @@ public final class Forwarder {
 
         /** Records the leader that another node has named. If this node has no replica of the partition, it has no other source. */
         private void learn(String reason, Map<String, String> facts) {
+            hinted = 0;
             if (group != null && reason.equals(ErrorReason.ERROR_REASON_NOT_LEADER.name())) {
-                state.leaderHinted(group, Integer.parseInt(facts.getOrDefault("leader_node", "0")));
+                hinted = Integer.parseInt(facts.getOrDefault("leader_node", "0"));
+                state.leaderHinted(group, hinted);
             }
         }
 
