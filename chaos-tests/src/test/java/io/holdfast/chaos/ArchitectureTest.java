@@ -326,6 +326,7 @@ class ArchitectureTest {
                 "router",
                 "live",
                 "monitor",
+                "backup",
                 "compaction",
                 "scrub",
                 "retention",

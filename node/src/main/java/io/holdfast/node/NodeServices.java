@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.admin.RecoveryServices;
+import io.holdfast.node.backup.BackupServices;
 import io.holdfast.node.broker.Broker;
 import io.holdfast.node.broker.DeadLetterPublisher;
 import io.holdfast.node.broker.NodeConsumers;
@@ -123,8 +124,9 @@ final class NodeServices {
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
         steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
+        steps.started("backups", new BackupServices(node, log, coordination.pauses()));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
-        steps.started("compaction", new Compactor(state, config, base.registry));
+        steps.started("compaction", new Compactor(state, node.metadata(), config, base.registry));
         steps.started(
                 "index of subjects",
                 new SubjectIndexer(
@@ -155,7 +157,9 @@ final class NodeServices {
                         store::sharedSubscriptions));
         SessionRetention awaited =
                 steps.started("retention for sessions", new SessionRetention(node, store, deliveries));
-        steps.started("retention", new Retention(state, consumers, awaited, node.executor(), node.timer()));
+        steps.started(
+                "retention",
+                new Retention(state, consumers, awaited, base.disk::isNearlyFull, node.executor(), node.timer()));
         steps.started("fallback topic", new FallbackMigration(node, store, router.fallback()));
         sessions = new Sessions(router, store, publishing, deliveries);
         GatewayContext gateway =

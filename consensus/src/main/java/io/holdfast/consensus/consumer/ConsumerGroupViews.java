@@ -8,6 +8,7 @@ import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.SubscribedTopic;
 import io.holdfast.v1.ConsumerGroup;
+import io.holdfast.v1.ConsumerGroupCut;
 import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.ErrorReason;
@@ -117,6 +118,33 @@ public final class ConsumerGroupViews {
             }
             return known.build();
         });
+    }
+
+    /** All groups of a shard, for a backup. */
+    public static List<ConsumerGroupCut> cut(ConsumerGroupTable table) {
+        return table.states().stream().map(ConsumerGroupViews::cut).toList();
+    }
+
+    private static ConsumerGroupCut cut(ConsumerGroupState state) {
+        ConsumerGroupCut.Builder cut = ConsumerGroupCut.newBuilder().setGroup(api(state));
+        // A restored group has no subscriptions, so those that keep records without an offset become its interest.
+        Set<Long> interest = new TreeSet<>(
+                state.config().getStart().hasLatest()
+                        ? Set.of()
+                        : state.topics().keySet());
+        for (Ownership partition : state.partitions()) {
+            Long committed = partition.committed();
+            if (committed != null) {
+                interest.remove(partition.name().topicId());
+                cut.addOffsetsBuilder()
+                        .setTopicId(partition.name().topicId())
+                        .setPartition(partition.name().partition())
+                        .setOffset(committed)
+                        .setMetadata(partition.metadata());
+            }
+        }
+        interest.addAll(state.interest());
+        return cut.addAllInterestTopicIds(interest).build();
     }
 
     private static ConsumerGroup api(ConsumerGroupState state) {

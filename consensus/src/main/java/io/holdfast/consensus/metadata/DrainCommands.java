@@ -46,14 +46,22 @@ final class DrainCommands {
             return null;
         }
         DrainingGroups rest = without(image.draining(), command.getConfirmDrains());
+        return withoutUnusedTopics(image.with(context.index(), rest));
+    }
+
+    /** Removes the deleted topics that neither a group nor a backup needs. */
+    static MetadataImage withoutUnusedTopics(MetadataImage image) {
+        if (image.holds().keepRecords()) {
+            return image;
+        }
         Topics topics = image.section(Topics.class);
-        for (DrainingGroupRow row : image.draining().all()) {
-            long topicId = row.getGroup().getTopicId();
-            if (rest.ofTopic(topicId).isEmpty()) {
-                topics = topics.without(Topics.drainingName(topicId));
+        for (TopicRow topic : image.topics().values()) {
+            if (topic.getName().equals(Topics.drainingName(topic.getTopicId()))
+                    && image.draining().ofTopic(topic.getTopicId()).isEmpty()) {
+                topics = topics.without(topic.getName());
             }
         }
-        return image.with(context.index(), rest, topics);
+        return image.with(image.version(), topics);
     }
 
     private static DrainingGroups without(DrainingGroups groups, ConfirmDrainsCommand command) {

@@ -42,7 +42,7 @@ public final class DrainingGroups implements MetadataSection {
         return byId.get(groupId);
     }
 
-    List<DrainingGroupRow> ofTopic(long topicId) {
+    public List<DrainingGroupRow> ofTopic(long topicId) {
         return byTopicId.get(topicId);
     }
 

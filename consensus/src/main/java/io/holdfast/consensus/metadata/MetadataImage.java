@@ -109,6 +109,10 @@ public final class MetadataImage {
         return section(QueueGroups.class);
     }
 
+    public BackupHolds holds() {
+        return section(BackupHolds.class);
+    }
+
     public DrainingGroups draining() {
         return section(DrainingGroups.class);
     }

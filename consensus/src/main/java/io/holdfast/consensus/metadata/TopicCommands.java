@@ -161,7 +161,8 @@ final class TopicCommands {
         context.reply().setTopic(topic);
         context.events().add(ClusterEvents.deletionOf(name));
         boolean stays = !Topics.isDraining(name)
-                && !image.draining().ofTopic(topic.getTopicId()).isEmpty();
+                && (image.holds().keepRecords()
+                        || !image.draining().ofTopic(topic.getTopicId()).isEmpty());
         return image.with(
                 context.index(),
                 image.snapshots().without(snapshot -> snapshot.getTopicId() == topic.getTopicId()),

@@ -84,7 +84,7 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
         return name.equals(CONSUMER_GROUPS) || name.startsWith(RESERVED);
     }
 
-    /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}. */
+    /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}, or for {@link BackupHolds}. */
     public static boolean isDraining(String name) {
         return name.startsWith(DRAINING);
     }

@@ -140,6 +140,11 @@ public final class ReplicaLog implements ReadableLog {
         return replica.ask(open -> open.log().startOffset(), HibernatedLog::startOffset);
     }
 
+    /** The end of the log. The high watermark follows a moment later, so it can be behind what the tables show. */
+    public long nextOffset() {
+        return replica.ask(open -> open.log().nextOffset(), HibernatedLog::nextOffset);
+    }
+
     @Override
     public SkippedOffsets skipped() {
         return replica.ask(PartitionMachine::skipped, HibernatedLog::skipped);

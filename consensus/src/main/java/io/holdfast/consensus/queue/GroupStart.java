@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.v1.Start;
 import java.util.List;
 
@@ -14,8 +15,12 @@ import java.util.List;
  */
 public record GroupStart(Start position, long createdMs, List<Long> ends) {
 
+    public static GroupStart of(GroupRow group) {
+        return new GroupStart(group.getConfig().getStart(), group.getCreatedMs(), group.getEndsList());
+    }
+
     /** First offset of the group in a partition. Always within its current log. */
-    long in(QueuePartition partition) {
+    public long in(QueuePartition partition) {
         int number = partition.group().partition();
         long offset = switch (position.getAtCase()) {
             case OFFSET -> isLater(partition, number) ? 0 : position.getOffset();

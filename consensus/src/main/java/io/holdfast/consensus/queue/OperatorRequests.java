@@ -1,9 +1,11 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.QueueDecide;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.QueueRedrive;
+import io.holdfast.internal.v1.QueueRestore;
 import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.RedriveState;
@@ -55,6 +57,20 @@ public final class OperatorRequests {
                         throw SnapshotRequests.noSuchSnapshot();
                     }
                     return before[0];
+                });
+    }
+
+    /** Puts back a part of the group's state from a backup, after the seek to its floor. Needs feature level 3. */
+    public CompletableFuture<Void> restore(long groupId, QueueRestore part) {
+        return coordinator
+                .change(table ->
+                        QueueCoordinator.operation(groupId).setRestore(part).build())
+                .whenComplete((ok, failure) -> coordinator.sweeps().restart(groupId))
+                .thenAccept(result -> {
+                    if (result.getUnknownGroup()) {
+                        throw Refusal.invalid(
+                                "seek the group to its floor first: it has not started in this partition");
+                    }
                 });
     }
 

@@ -64,8 +64,24 @@ public final class RelayTable implements ReplicatedTable {
 
     @Override
     public @Nullable MessageLite apply(ByteString command, AppliedEntry entry) throws IOException {
-        forgetBefore(RelayedCommand.parseFrom(command).getBeforeOffset());
+        RelayedCommand relayed = RelayedCommand.parseFrom(command);
+        forgetBefore(relayed.getBeforeOffset());
+        for (int i = 0; i + 1 < relayed.getRestoredBoundsCount(); i += 2) {
+            restore(
+                    Math.max(entry.logStart(), relayed.getRestoredBounds(i)),
+                    Math.min(entry.logEnd(), relayed.getRestoredBounds(i + 1)));
+        }
         return null;
+    }
+
+    /** A range that overlaps a known one was restored before. */
+    private void restore(long from, long until) {
+        Map.Entry<Long, Long> next = ranges.higherEntry(from);
+        if (from < until && (next == null || next.getValue() >= until) && ranges.size() < RANGES_MAX) {
+            ranges.put(until, from);
+            isChanged = true;
+            findFirst();
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.relay;
 
+import com.google.protobuf.Empty;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Replica;
@@ -8,6 +9,7 @@ import io.holdfast.consensus.component.ReplicaLeadership;
 import io.holdfast.internal.v1.RelayedCommand;
 import io.holdfast.storage.log.OffsetRange;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The records of a replica that its leader relays to the queues of their subjects, because their publishers do not. Any thread. */
@@ -64,6 +66,15 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
                         RelayedCommand.newBuilder()
                                 .setBeforeOffset(beforeOffset)
                                 .build());
+    }
+
+    /** Adds unfinished ranges from a backup: the first offset of each and the offset after it, in turn. The replica must be open. */
+    public CompletableFuture<?> restore(List<Long> bounds) {
+        return replica()
+                .propose(
+                        RelayTable.TYPE,
+                        RelayedCommand.newBuilder().addAllRestoredBounds(bounds).build(),
+                        Empty.parser());
     }
 
     /** Whether the leader waits for a queue that is full or does not answer. */

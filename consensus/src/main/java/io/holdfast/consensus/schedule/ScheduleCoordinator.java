@@ -17,16 +17,22 @@ public final class ScheduleCoordinator {
     private final SchedulePartition partition;
     private final ScheduleResources resources;
     private final AtomicBoolean busy = new AtomicBoolean();
+    private volatile boolean isHeld;
 
     public ScheduleCoordinator(SchedulePartition partition, ScheduleResources resources) {
         this.partition = partition;
         this.resources = resources;
     }
 
+    /** While a backup holds the schedule, due records wait. */
+    public void setHeld(boolean held) {
+        isHeld = held;
+    }
+
     /** Appends the records that are due. Failed appends are retried at the next tick. */
     public void tick() {
         long nowMs = resources.clockMs().getAsLong();
-        if (partition.earliestMs() > nowMs || !partition.leads() || !busy.compareAndSet(false, true)) {
+        if (isHeld || partition.earliestMs() > nowMs || !partition.leads() || !busy.compareAndSet(false, true)) {
             return;
         }
         CompletableFuture<Boolean> round;

@@ -14,6 +14,7 @@ import io.holdfast.internal.v1.StagedSchedule;
 import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.storage.state.StateTables.Update;
+import io.holdfast.v1.PartitionCut;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -177,6 +178,14 @@ public final class ScheduleTable implements ReplicatedTable {
     /** Number of scheduled records. Any thread. */
     public long records() {
         return records;
+    }
+
+    /** Says which scheduled records belong to a backup's cut. */
+    public PartitionCut.Builder cut() {
+        PartitionCut.Builder cut =
+                PartitionCut.newBuilder().setScheduled(records).setScheduleEnd(nextNumber);
+        staged.rows().forEach(row -> row.getKeysList().forEach(key -> cut.addUncommittedScheduled(key.getNumber())));
+        return cut;
     }
 
     /** Size in bytes of the scheduled batches. Any thread. */

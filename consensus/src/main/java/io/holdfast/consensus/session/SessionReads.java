@@ -37,7 +37,7 @@ final class SessionReads {
             case LIST -> list(request.getList());
             case EXPORT_AFTER ->
                 scan(request.getExportAfter(), "", ROWS_MAX, entry -> true, row -> {
-                    return row.getExpirySeconds() == 0 || row.getMissingPages() > 0 ? 0 : add(row);
+                    return row.getExpirySeconds() == 0 || row.getMissingPages() > 0 ? 0 : add(forBackup(row));
                 });
             case SHARING_AFTER -> scan(request.getSharingAfter(), "", PARSED_MAX, entry -> entry.shares, this::add);
             case SUBSCRIBED_AFTER -> subscribed(request.getSubscribedAfter());
@@ -45,6 +45,19 @@ final class SessionReads {
         }
         return response.setSessionCount(table.rows.count())
                 .setConnectedCount(table.rows.connectedCount())
+                .build();
+    }
+
+    /**
+     * Leaves out the packet ids that would make a restored session drop a message as a duplicate. A backup lacks the outbox, whose messages
+     * clients send again. A connected client is about to release its ids, and to use them for other messages.
+     */
+    private SessionRow forBackup(SessionRow row) {
+        return row.toBuilder()
+                .clearReceived()
+                .addAllReceived(row.getReceivedList().stream()
+                        .filter(packet -> row.getOwner() == 0 && !table.outbox.has(packet.getMessage()))
+                        .toList())
                 .build();
     }
 

@@ -174,6 +174,14 @@ public final class OpenTransactions implements ReplicatedTable, Transactions {
                 .toList();
     }
 
+    /** The records of all open transactions, in order. */
+    public List<OffsetRange> records() {
+        return open.values().stream()
+                .flatMap(transaction -> transaction.records.stream())
+                .sorted(Comparator.comparingLong(OffsetRange::from))
+                .toList();
+    }
+
     /** The open transaction that the record at this offset belongs to; null if there is none. */
     public @Nullable TransactionStamp writerOf(long offset) {
         return open.values().stream()

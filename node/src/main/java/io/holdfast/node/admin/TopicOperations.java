@@ -270,7 +270,7 @@ public final class TopicOperations {
                 node -> TopicServiceGrpc.newFutureStub(node).trimTopic(request));
     }
 
-    static Topic toApi(TopicRow topic) {
+    public static Topic toApi(TopicRow topic) {
         Topic.Builder shown = Topic.newBuilder();
         if (topic.hasEntry()) {
             shown.setEntry(topic.getEntry());

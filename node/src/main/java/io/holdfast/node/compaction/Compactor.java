@@ -8,14 +8,17 @@ import io.holdfast.consensus.compaction.CompactionPass.Scope;
 import io.holdfast.consensus.compaction.CompactionPass.Source;
 import io.holdfast.consensus.compaction.LastOffsets;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.storage.log.LogSlice;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final long ROUND_MS = 1000;
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(2);
     /** Hibernated partitions are checked only in one of this many rounds. */
     private static final int ROUNDS_PER_HIBERNATED_CHECK = 30;
 
@@ -36,6 +40,7 @@ public final class Compactor implements AutoCloseable {
     private static final int PIECE_BYTES = 1 << 20;
 
     private final ClusterState state;
+    private final MetadataClient metadata;
     private final NodeConfig config;
     /** Limits the bytes that passes and rewrites read; they write fewer. */
     private final RateLimiter rate;
@@ -49,8 +54,9 @@ public final class Compactor implements AutoCloseable {
     private volatile boolean closed;
     private int round;
 
-    public Compactor(ClusterState state, NodeConfig config, MetricRegistry registry) {
+    public Compactor(ClusterState state, MetadataClient metadata, NodeConfig config, MetricRegistry registry) {
         this.state = state;
+        this.metadata = metadata;
         this.config = config;
         rate = RateLimiter.create(config.compactionBytesPerSecond());
         removedRecords = registry.meter("holdfast.compaction.removed.records");
@@ -108,7 +114,7 @@ public final class Compactor implements AutoCloseable {
         boolean splitOff =
                 topic.getAssignments(replica.group().group().partition()).hasParent();
         Scope scope = CompactionDue.of(replica, topic.getConfig().getCompaction(), unsettled(replica), splitOff, nowMs);
-        if (scope == null) {
+        if (scope == null || isHeld()) {
             return;
         }
         long started = System.nanoTime();
@@ -124,6 +130,14 @@ public final class Compactor implements AutoCloseable {
         } finally {
             removedRecords.mark(pass.records());
         }
+    }
+
+    /** Ask it after the scope is fixed. If the current metadata have no hold, all records of the scope precede the cut of any backup. */
+    private boolean isHeld() {
+        MetadataImage known = state.image();
+        return known.holds().keepRecords()
+                || (known.supports(FeatureLevel.THIRD)
+                        && metadata.current(METADATA_TIMEOUT).join().holds().keepRecords());
     }
 
     private Source paced(Source source) {

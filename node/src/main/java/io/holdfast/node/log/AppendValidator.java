@@ -2,6 +2,7 @@ package io.holdfast.node.log;
 
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.BackupHolds;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -185,6 +186,9 @@ public final class AppendValidator {
 
     /** Deletes the records before an offset from a partition that this node leads. Completes with the new start offset. */
     public CompletableFuture<Long> trim(GroupId group, long beforeOffset) {
+        if (state.image().holds().keepRecords()) {
+            throw BackupHolds.refusal();
+        }
         return leaderReplica(group).commands().trim(beforeOffset);
     }
 

@@ -34,10 +34,7 @@ public final class ImagePolicies implements QueuePolicies {
     }
 
     static QueuePolicy of(GroupRow group) {
-        return QueuePolicy.of(
-                group.getTopic(),
-                group.getConfig(),
-                new GroupStart(group.getConfig().getStart(), group.getCreatedMs(), group.getEndsList()));
+        return QueuePolicy.of(group.getTopic(), group.getConfig(), GroupStart.of(group));
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class QueueGroupOperations {
         this.purges = new GroupPurges(state, local, forwarder);
     }
 
-    static QueueGroup toApi(GroupRow group) {
+    public static QueueGroup toApi(GroupRow group) {
         QueueGroup.Builder shown = QueueGroup.newBuilder();
         if (group.hasEntry()) {
             shown.setEntry(group.getEntry());

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * on it are kept.
  *
  * <p>Snapshots of queue groups keep their records against all of this, except against the size limit of a topic that does not protect
- * unsettled records: that limit protects the disk. Sessions keep records through {@link AwaitedRecords}.
+ * unsettled records: that limit protects the disk. Sessions keep records through {@link AwaitedRecords}. The hold of a backup keeps all
+ * records, unless the disk is nearly full.
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -50,6 +52,7 @@ public final class Retention implements AutoCloseable {
     private final ClusterState state;
     private final ConsumerGroupProgress streams;
     private final AwaitedRecords awaited;
+    private final BooleanSupplier isDiskFull;
     private final Executor executor;
     private final RepeatedTask rounds;
     private final AtomicBoolean asking = new AtomicBoolean();
@@ -59,11 +62,13 @@ public final class Retention implements AutoCloseable {
             ClusterState state,
             ConsumerGroupProgress streams,
             AwaitedRecords awaited,
+            BooleanSupplier isDiskFull,
             Executor executor,
             ScheduledExecutorService timer) {
         this.state = state;
         this.streams = streams;
         this.awaited = awaited;
+        this.isDiskFull = isDiskFull;
         this.executor = executor;
         rounds = new RepeatedTask(this::go, ROUND_MS, executor, timer);
     }
@@ -179,7 +184,7 @@ public final class Retention implements AutoCloseable {
             before = Math.min(before, Math.max(sparedFrom, neededBySnapshots(replica)));
         }
         before = awaited.deletableUntil(candidate.topic, replica, before, candidate.byAge, candidate.bySize);
-        if (before <= start) {
+        if (before <= start || (state.image().holds().keepRecords() && !isDiskFull.getAsBoolean())) {
             return;
         }
         TrimCommand.Builder trim =

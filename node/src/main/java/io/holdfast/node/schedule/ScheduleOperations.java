@@ -1,6 +1,7 @@
 package io.holdfast.node.schedule;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.BackupHolds;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.schedule.SchedulePosition;
@@ -124,6 +125,9 @@ final class ScheduleOperations {
     }
 
     private CompletableFuture<CancelScheduledResponse> cancelHere(GroupId group, List<ScheduleId> ids) {
+        if (node.state().image().holds().keepSchedules()) {
+            throw BackupHolds.refusal();
+        }
         List<SchedulePosition> positions =
                 ids.stream().map(ScheduleId::position).toList();
         return appends.leaderReplica(group).schedule().cancel(positions).thenApply(cancelled -> {

@@ -38,9 +38,11 @@ final class ScheduleTicker implements AutoCloseable {
     }
 
     private void tick() {
+        boolean isHeld = state.image().holds().keepSchedules();
 
         for (PartitionReplica replica : state.openReplicas()) {
             if (replica.group().isLeader() && replica.isOpen()) {
+                replica.schedule().coordinator().setHeld(isHeld);
                 replica.schedule().coordinator().tick();
             }
         }

@@ -14,6 +14,7 @@ import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.ProjectNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.AddParticipantsRequest;
+import io.holdfast.v1.BackupCutServiceGrpc;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
@@ -32,6 +33,7 @@ import io.holdfast.v1.ReadStreamRequest;
 import io.holdfast.v1.ReceiveRequest;
 import io.holdfast.v1.RecoveryServiceGrpc;
 import io.holdfast.v1.RestoreBatchesRequest;
+import io.holdfast.v1.RestoreProgressRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
 import io.holdfast.v1.ScheduleServiceGrpc;
@@ -225,6 +227,10 @@ final class AccessTable {
         put(ScheduleServiceGrpc.getListScheduledMethod(), topic(ACTION_CONSUME, one -> one.getTopic()));
         put(ScheduleServiceGrpc.getCancelScheduledMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));
 
+        put(BackupCutServiceGrpc.getHoldDeletionsMethod(), wholeBackup());
+        put(BackupCutServiceGrpc.getTakeCutMethod(), wholeBackup());
+        put(BackupCutServiceGrpc.getReadHeldMethod(), wholeBackup());
+        put(BackupCutServiceGrpc.getRestoreProgressMethod(), AccessTable::restoring);
         put(
                 BackupServiceGrpc.getRestoreBatchesMethod(),
                 AccessTable.<RestoreBatchesRequest>topic(
@@ -289,6 +295,19 @@ final class AccessTable {
     /** A topic can delete records that all its groups have settled, so only those who may read them move a group. */
     private static List<Need> moving(Action action, String topic, String group) {
         return List.of(Need.group(action, group), Need.topic(ACTION_CONSUME, topic));
+    }
+
+    private static <Q> Rule<Q> wholeBackup() {
+        return request -> List.of(
+                Need.cluster(ACTION_DESCRIBE), Need.topic(ACTION_CONSUME, "*"), Need.group(ACTION_DESCRIBE, "*"));
+    }
+
+    private static List<Need> restoring(RestoreProgressRequest request) {
+        String topic = request.getPartition().getTopic();
+        String group = request.getQueueGroup().isEmpty() ? request.getConsumerGroup() : request.getQueueGroup();
+        return group.isEmpty()
+                ? List.of(Need.topic(ACTION_ALTER, topic), Need.topic(ACTION_PUBLISH, topic))
+                : moving(ACTION_ALTER, topic, group);
     }
 
     /** Dead letters are records of a topic of their own, whose permissions apply. */

@@ -2,6 +2,7 @@ package io.holdfast.node.security;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.holdfast.v1.BackupCutServiceGrpc;
 import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.ListDeadLettersResponse;
 import io.holdfast.v1.ListRetainedResponse;
@@ -15,6 +16,7 @@ import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishToExchangeRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.ReadHeldResponse;
 import io.holdfast.v1.ReadLastValuesResponse;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamResponse;
@@ -32,6 +34,7 @@ import java.util.Set;
 final class RecordTraffic {
     private static final Set<MethodDescriptor<?, ?>> CONSUMING = Set.of(
             LogServiceGrpc.getReadMethod(),
+            BackupCutServiceGrpc.getReadHeldMethod(),
             LogServiceGrpc.getReadStreamMethod(),
             LogServiceGrpc.getReadLastValuesMethod(),
             SubjectServiceGrpc.getSubscribeMethod(),
@@ -91,6 +94,7 @@ final class RecordTraffic {
             return hasRecords(stream.getPoll());
         }
         return response instanceof PeekQueueGroupResponse
+                || response instanceof ReadHeldResponse
                 || response instanceof ListDeadLettersResponse
                 || response instanceof ListRetainedResponse
                 || response instanceof ListScheduledResponse;

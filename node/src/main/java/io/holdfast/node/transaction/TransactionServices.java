@@ -15,6 +15,7 @@ public final class TransactionServices implements AutoCloseable {
     private static final long FORGOTTEN_TICK_MS = 5_000;
 
     private final TransactionGate gate;
+    private final CommitPauses pauses;
     private final RepeatedTask ticks;
     private final ForgottenTransactions forgotten;
     private final RepeatedTask forgottenTicks;
@@ -24,6 +25,7 @@ public final class TransactionServices implements AutoCloseable {
         Coordinators coordinators = new Coordinators(node, participants);
         TransactionViews views = new TransactionViews(node, coordinators);
         gate = new TransactionGate(node, coordinators);
+        pauses = new CommitPauses(node, coordinators);
         node.api().add(new TransactionOperations(node, coordinators, views).service());
         node.api()
                 .addInternal(ApiService.of(TransactionNodeServiceGrpc.getServiceDescriptor())
@@ -33,6 +35,7 @@ public final class TransactionServices implements AutoCloseable {
                                 (context, request) -> participants.endHere(request))
                         .unary(TransactionNodeServiceGrpc.getListTransactionalIdsMethod(), views::listShard)
                         .unary(TransactionNodeServiceGrpc.getGetTransactionalIdMethod(), coordinators::get)
+                        .unary(TransactionNodeServiceGrpc.getPauseCommitsMethod(), pauses::change)
                         .build());
         ticks = new RepeatedTask(
                 coordinators::tick,
@@ -60,6 +63,10 @@ public final class TransactionServices implements AutoCloseable {
 
     public ForgottenTransactions forgotten() {
         return forgotten;
+    }
+
+    public CommitPauses pauses() {
+        return pauses;
     }
 
     @Override

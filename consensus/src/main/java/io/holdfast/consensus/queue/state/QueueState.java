@@ -16,6 +16,7 @@ import io.holdfast.internal.v1.QueueDiscard;
 import io.holdfast.internal.v1.QueueDrop;
 import io.holdfast.internal.v1.QueueExpire;
 import io.holdfast.internal.v1.QueuePurge;
+import io.holdfast.internal.v1.QueueRestore;
 import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.QueueSettle;
@@ -398,6 +399,31 @@ public final class QueueState {
         progress.addGaps(snapshot.ranges());
         if (!isSelective) {
             progress.reachGaps(endOfLog);
+        }
+    }
+
+    /** Settles ready records, and makes dead letters of some, as a backup has them. A repetition changes nothing. */
+    void restore(QueueRestore part, long endOfLog) {
+        part.getSettledList().forEach(range -> settleReady(range.getFrom(), Math.min(range.getTo(), endOfLog)));
+        for (DeadRecord letter : part.getDeadList()) {
+            if (letter.getOffset() < endOfLog && phase(letter.getOffset()) == RunPhase.RUN_PHASE_READY) {
+                settleReady(letter.getOffset(), letter.getOffset() + 1);
+                dead.add(letter.toBuilder());
+            }
+        }
+        if (!isSelective) {
+            progress.reachGaps(endOfLog);
+        }
+    }
+
+    private void settleReady(long from, long to) {
+        if (from < to) {
+            for (StatusRange run : progress.within(from, to)) {
+                if (run.status().phase() == RunPhase.RUN_PHASE_READY) {
+                    progress.set(run, Status.DONE);
+                }
+            }
+            progress.addGap(from, to);
         }
     }
 

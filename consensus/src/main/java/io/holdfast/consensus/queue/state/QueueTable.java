@@ -122,6 +122,7 @@ public final class QueueTable implements ReplicatedTable {
                         startOfLog));
             case SEEK -> seek(state, operation.getSeek(), entry, result);
             case SAVE_SNAPSHOT -> snapshots.add(operation.getSaveSnapshot().getSnapshotId(), state.settled());
+            case RESTORE -> state.restore(operation.getRestore(), stable);
             case DECIDE -> state.decide(operation.getDecide(), result);
             case DISCARD -> state.discard(operation.getDiscard(), stable);
             case DROP -> state.drop(operation.getDrop(), entry);

@@ -11,7 +11,9 @@ import io.holdfast.internal.v1.TransactionOperation;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.internal.v1.TransactionVerdict;
 import io.holdfast.internal.v1.TransactionalIdRow;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TransactionRef;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +44,7 @@ public final class TransactionCoordinator {
     private final TransactionShard shard;
     private final Participants participants;
     private final Timer timer;
+    private final CommitGate commits;
     /** By id. */
     private final Map<String, Ending> endings = new ConcurrentHashMap<>();
     /** The operations of ticks that are in flight. */
@@ -66,6 +69,7 @@ public final class TransactionCoordinator {
         this.shard = shard;
         this.participants = participants;
         this.timer = timer;
+        commits = new CommitGate(timer);
     }
 
     // ---- requests
@@ -76,7 +80,8 @@ public final class TransactionCoordinator {
     }
 
     public CompletableFuture<Decided> end(TransactionRef caller, boolean commit) {
-        return decide(caller, operation(caller).setCommit(commit).build());
+        TransactionOperation operation = operation(caller).setCommit(commit).build();
+        return commit ? commits.pass(() -> decide(caller, operation)) : decide(caller, operation);
     }
 
     private CompletableFuture<Decided> decide(TransactionRef caller, TransactionOperation operation) {
@@ -158,6 +163,39 @@ public final class TransactionCoordinator {
             endings.remove(operation.getId(), ending);
             return answer;
         });
+    }
+
+    // ---- backups
+
+    /** Lets new commits wait. Completes with the number of earlier ones at this coordinator, when all participants have applied them. */
+    public CompletableFuture<Long> pauseCommits(long pauseId, Duration limit) {
+        // No id is empty, so the expiry changes nothing. It follows each commit whose outcome was unknown.
+        return commits.pause(pauseId, limit)
+                .thenCompose(passed -> shard.submit(List.of(expiry("", 0)))
+                        .thenCompose(written -> allEnded())
+                        .thenApply(ok -> passed));
+    }
+
+    private CompletableFuture<Void> allEnded() {
+        List<String> names = shard.ask(table -> table.active().stream()
+                .filter(TransactionalId::isEnding)
+                .map(TransactionalId::id)
+                .toList());
+        return CompletableFuture.allOf(names.stream()
+                .map(name -> ended(name).thenAccept(hasEnded -> {
+                    if (!hasEnded) {
+                        throw Refusal.of(
+                                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                                "try again when all partitions have leaders: a transaction cannot end");
+                    }
+                }))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Completes with the same number as {@link #pauseCommits} if this coordinator has committed nothing since. */
+    public CompletableFuture<Long> resumeCommits(long pauseId) {
+        long passed = commits.resume(pauseId);
+        return shard.barrier().thenApply(ok -> passed);
     }
 
     // ---- endings

@@ -117,6 +117,9 @@ public final class SessionRetention implements AwaitedRecords, AutoCloseable {
             SessionPositions sessions = positions(due).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
             nextRoundNanos =
                     System.nanoTime() + Math.min(PAUSE_NANOS_MAX, PAUSE_FACTOR * (System.nanoTime() - started));
+            if (node.state().image().holds().keepRecords()) {
+                return; // a backup may have older positions
+            }
             for (Map.Entry<GroupId, Long> one : due.entrySet()) {
                 check(one.getKey(), sessions, one.getValue());
             }

@@ -1,5 +1,6 @@
 package io.holdfast.node.session.store;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Range;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.Timestamps;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,14 @@ final class ExportedRows {
         }
         throw Refusal.invalid("send session '" + session.getClientId()
                 + "' as ExportSessions has returned it: its state is not valid");
+    }
+
+    /** Forgets the other topics. One that was deleted during the backup can have the name of a restored one. */
+    static SessionBackup onlyIn(Set<Long> topicIds, SessionBackup backup) {
+        return backup.toBuilder()
+                .clearTopics()
+                .putAllTopics(Maps.filterKeys(backup.getTopicsMap(), topicIds::contains))
+                .build();
     }
 
     private static boolean isValid(SessionRow row) {

@@ -27,6 +27,7 @@ import io.holdfast.v1.RestoreSessionsResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -84,8 +85,10 @@ final class SessionBackups {
         if (request.getSessionsCount() > SESSIONS_MAX) {
             throw Refusal.invalid("restore at most " + SESSIONS_MAX + " sessions at once");
         }
+        Set<Long> formerIds = Set.copyOf(request.getFormerTopicIdsList());
         List<SessionBackup> backups = request.getSessionsList().stream()
                 .map(session -> ExportedRows.checked(session, leaders.operationBytesMax()))
+                .map(backup -> formerIds.isEmpty() ? backup : ExportedRows.onlyIn(formerIds, backup))
                 .toList();
         if (backups.stream().anyMatch(backup -> backup.getRow().getPagesCount() > 0)) {
             FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "a session with many subscriptions");

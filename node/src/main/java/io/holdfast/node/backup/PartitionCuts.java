@@ -1,0 +1,93 @@
+package io.holdfast.node.backup;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.consumer.ConsumerGroupTable;
+import io.holdfast.consensus.consumer.ConsumerGroupViews;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.GroupStart;
+import io.holdfast.consensus.queue.state.QueueCuts;
+import io.holdfast.consensus.queue.state.QueueTable;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.schedule.ScheduleTable;
+import io.holdfast.consensus.transaction.OpenTransactions;
+import io.holdfast.internal.v1.BackupCutNodeServiceGrpc;
+import io.holdfast.internal.v1.CutEndRequest;
+import io.holdfast.internal.v1.CutEndResponse;
+import io.holdfast.internal.v1.CutPositionsRequest;
+import io.holdfast.internal.v1.CutPositionsResponse;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.v1.PartitionCut;
+import io.holdfast.v1.WriteOutcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Asks the leader of a partition for its part of a cut. A hibernated partition answers from its checkpoint. Any thread. */
+final class PartitionCuts {
+    private final NodeContext node;
+
+    PartitionCuts(NodeContext node) {
+        this.node = node;
+    }
+
+    CompletableFuture<CutPositionsResponse> positions(RequestContext context, CutPositionsRequest request) {
+        GroupId partition = GroupId.ofPartition(request.getTopicId(), request.getPartition());
+        return node.forwarder()
+                .run(
+                        context,
+                        partition,
+                        () -> ask(partition, PartitionCuts::positionsOf),
+                        leader -> BackupCutNodeServiceGrpc.newFutureStub(leader).cutPositions(request));
+    }
+
+    private static CutPositionsResponse positionsOf(PartitionReplica replica) {
+        return CutPositionsResponse.newBuilder()
+                .setStartOffset(replica.log().startOffset())
+                .putAllQueueGroups(replica.ask(QueueTable.TYPE, QueueCuts::of))
+                .addAllConsumerGroups(replica.ask(ConsumerGroupTable.TYPE, ConsumerGroupViews::cut))
+                .build();
+    }
+
+    CompletableFuture<CutEndResponse> end(RequestContext context, CutEndRequest request) {
+        GroupId partition = GroupId.ofPartition(request.getTopicId(), request.getPartition());
+        return node.forwarder()
+                .run(
+                        context,
+                        partition,
+                        () -> ask(partition, replica -> endOf(replica, request)),
+                        leader -> BackupCutNodeServiceGrpc.newFutureStub(leader).cutEnd(request));
+    }
+
+    /** Entries are applied meanwhile. Records leave the schedule for the log, so it comes first. The ranges must cover the end, so they follow. */
+    private static CutEndResponse endOf(PartitionReplica replica, CutEndRequest request) {
+        CutEndResponse.Builder response = CutEndResponse.newBuilder();
+        request.getUnstartedList()
+                .forEach(group -> response.putFirstOffsets(
+                        group.getGroupId(), GroupStart.of(group).in(replica.queues())));
+        PartitionCut.Builder cut = replica.ask(ScheduleTable.TYPE, ScheduleTable::cut)
+                .setStartOffset(replica.log().startOffset());
+        long end = replica.log().nextOffset();
+        cut.setEndOffset(end)
+                .addAllUncommitted(bounds(replica.ask(OpenTransactions.TYPE, OpenTransactions::records), end))
+                .addAllUnrelayed(bounds(replica.relay().unfinished(0, Integer.MAX_VALUE), end));
+        return response.setPartition(cut).build();
+    }
+
+    private static List<Long> bounds(List<OffsetRange> ranges, long end) {
+        return ranges.stream()
+                .filter(range -> range.from() < end)
+                .flatMap(range -> Stream.of(range.from(), Math.min(end, range.until())))
+                .toList();
+    }
+
+    private <T> CompletableFuture<T> ask(GroupId partition, Function<PartitionReplica, T> question) {
+        PartitionReplica replica = node.state().replica(partition);
+        if (replica == null) {
+            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
+        }
+        return replica.quietBarrier().thenApplyAsync(ok -> question.apply(replica), node.executor());
+    }
+}

@@ -1,0 +1,113 @@
+package io.holdfast.node.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.state.QueueCuts;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.DeathCause;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.QueueRestore;
+import io.holdfast.node.log.AppendValidator;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.SystemShards;
+import io.holdfast.v1.BackupCutServiceGrpc;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.RestoreProgressRequest;
+import io.holdfast.v1.RestoreProgressResponse;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Puts back those parts of a cut that no seek can set. Any thread. */
+final class ProgressRestore {
+    private static final int RANGES_MAX = 2000;
+
+    private final NodeContext node;
+    private final AppendValidator appends;
+    private final SystemShards consumerShards;
+
+    ProgressRestore(NodeContext node, AppendValidator appends) {
+        this.node = node;
+        this.appends = appends;
+        consumerShards = new SystemShards(node.state(), node.metadata(), Topics.CONSUMER_GROUPS);
+    }
+
+    CompletableFuture<RestoreProgressResponse> restore(RequestContext context, RestoreProgressRequest request) {
+        GroupId partition = node.state().group(request.getPartition());
+        if (!request.getQueueGroup().isEmpty()) {
+            GroupRow group =
+                    node.state().image().groups().get(request.getPartition().getTopic(), request.getQueueGroup());
+            if (group == null) {
+                throw notFound(request.getQueueGroup());
+            }
+            QueueRestore part = checked(request.getQueuePart());
+            return write(
+                    context,
+                    request,
+                    partition,
+                    replica -> replica.queues().coordinator().operators().restore(group.getGroupId(), part));
+        }
+        if (!request.getConsumerGroup().isEmpty()) {
+            GroupId shard = consumerShards.find(request.getConsumerGroup());
+            if (shard == null) {
+                throw notFound(request.getConsumerGroup());
+            }
+            return write(
+                    context,
+                    request,
+                    shard,
+                    replica -> replica.consumerGroups()
+                            .coordinator()
+                            .changeInterest(request.getConsumerGroup(), Set.of(partition.topicId()), Set.of()));
+        }
+        if (request.getUnrelayedCount() > 2 * RANGES_MAX || request.getUnrelayedCount() % 2 != 0) {
+            throw Refusal.invalid("send at most " + RANGES_MAX + " ranges, with two offsets each");
+        }
+        return write(context, request, partition, replica -> replica.relay().restore(request.getUnrelayedList()));
+    }
+
+    private static Refusal notFound(String group) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_GROUP_NOT_FOUND, "create group '" + group + "' first: it does not exist");
+    }
+
+    private static QueueRestore checked(ByteString bytes) {
+        try {
+            if (bytes.size() <= QueueCuts.PART_BYTES_MAX) {
+                QueueRestore part = QueueRestore.parseFrom(bytes);
+                if (part.getSettledList().stream().allMatch(range -> range.getFrom() >= 0)
+                        && part.getDeadList().stream()
+                                .allMatch(letter -> letter.getRoutedAs() != DeathCause.UNRECOGNIZED)) {
+                    return part;
+                }
+            }
+        } catch (InvalidProtocolBufferException e) {
+            // It gets the same refusal as other damage.
+        }
+        throw Refusal.invalid("send queue_part as TakeCut has returned it: this one is not valid");
+    }
+
+    private CompletableFuture<RestoreProgressResponse> write(
+            RequestContext context,
+            RestoreProgressRequest request,
+            GroupId group,
+            Function<PartitionReplica, CompletableFuture<?>> change) {
+        return node.forwarder()
+                .run(
+                        context,
+                        group,
+                        () -> {
+                            PartitionReplica replica = appends.leaderReplica(group);
+                            return replica.activate()
+                                    .thenCompose(ok -> change.apply(replica))
+                                    .thenApply(ok -> RestoreProgressResponse.newBuilder()
+                                            .setHeader(node.headers().header())
+                                            .build());
+                        },
+                        leader -> BackupCutServiceGrpc.newFutureStub(leader).restoreProgress(request));
+    }
+}
