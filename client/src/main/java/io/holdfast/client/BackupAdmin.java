@@ -73,6 +73,16 @@ public final class BackupAdmin {
         return new ProjectBackups(calls);
     }
 
+    /** Positions and ends that fit together. */
+    public BackupCuts cuts() {
+        return new BackupCuts(calls);
+    }
+
+    /** The offset that the next record of each partition gets. Unlike {@link Position#latest}, it lies behind open transactions. */
+    public List<Long> highWatermarks(List<TopicPartition> partitions) {
+        return new OffsetLookup(calls).offsets(partitions, Position.latest(), true);
+    }
+
     /**
      * Reads batches from an offset on. The first batch may start before the offset. At the end of the log there are none.
      *
@@ -80,14 +90,22 @@ public final class BackupAdmin {
      * @param bytesMax at least one batch is returned even if it is larger
      */
     public StoredBatches read(TopicPartition partition, long offset, long untilOffset, int bytesMax) {
+        return read(partition, offset, untilOffset, bytesMax, false);
+    }
+
+    StoredBatches read(TopicPartition partition, long offset, long untilOffset, int bytesMax, boolean uncommitted) {
         ReadRequest request = ReadRequest.newBuilder()
                 .setPartition(CommonMessages.toProto(partition))
                 .setStart(Start.newBuilder().setOffset(offset))
                 .setUntilOffset(untilOffset)
                 .setBytesMax(bytesMax)
+                .setUncommitted(uncommitted)
                 .setFormat(ReadFormat.READ_FORMAT_BATCHES)
                 .build();
-        ReadResponse response = calls.repeat(LogServiceGrpc::newBlockingStub, service -> service.read(request));
+        return batches(calls.repeat(LogServiceGrpc::newBlockingStub, service -> service.read(request)));
+    }
+
+    static StoredBatches batches(ReadResponse response) {
         List<StoredBatch> batches = new ArrayList<>();
         ByteBuffer bytes = response.getBatches().asReadOnlyByteBuffer();
         while (bytes.hasRemaining()) {
@@ -290,8 +308,14 @@ public final class BackupAdmin {
      * @return how many were added
      */
     public int restoreSessions(List<byte[]> sessions) {
+        return restoreSessions(sessions, List.of());
+    }
+
+    /** @param formerTopicIds of the restored topics. A session loses its positions in an earlier topic of the same name */
+    public int restoreSessions(List<byte[]> sessions, List<Long> formerTopicIds) {
         RestoreSessionsRequest request = RestoreSessionsRequest.newBuilder()
                 .addAllSessions(decode(sessions, ExportedSession.parser()))
+                .addAllFormerTopicIds(formerTopicIds)
                 .build();
         return calls.repeat(SessionServiceGrpc::newBlockingStub, service -> service.restoreSessions(request))
                 .getRestored();

@@ -23,22 +23,29 @@ final class OffsetLookup {
 
     /** One offset for each partition, in order. */
     List<Long> offsets(List<TopicPartition> partitions, Position at) {
-        return lookUp(partitions, at).stream().map(PartitionOffset::getOffset).toList();
+        return offsets(partitions, at, false);
+    }
+
+    List<Long> offsets(List<TopicPartition> partitions, Position at, boolean uncommitted) {
+        return lookUp(partitions, at, uncommitted).stream()
+                .map(PartitionOffset::getOffset)
+                .toList();
     }
 
     /** How many offsets before a position the logs have together, without those that were skipped. */
     long countBefore(List<TopicPartition> partitions, Position at) {
         List<Long> starts = offsets(partitions, Position.earliest());
-        List<PartitionOffset> ends = lookUp(partitions, at);
+        List<PartitionOffset> ends = lookUp(partitions, at, false);
         return IntStream.range(0, ends.size())
                 .mapToLong(
                         i -> Math.max(0, ends.get(i).getOffset() - ends.get(i).getSkippedBefore() - starts.get(i)))
                 .sum();
     }
 
-    private List<PartitionOffset> lookUp(List<TopicPartition> partitions, Position at) {
+    private List<PartitionOffset> lookUp(List<TopicPartition> partitions, Position at, boolean uncommitted) {
         LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
                 .setAt(CommonMessages.toProto(at))
+                .setUncommitted(uncommitted)
                 .addAllPartitions(
                         partitions.stream().map(CommonMessages::toProto).toList())
                 .build();

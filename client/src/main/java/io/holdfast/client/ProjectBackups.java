@@ -11,6 +11,7 @@ import io.holdfast.v1.UpdateQueueGroupRequest;
 import io.holdfast.v1.UpdateTopicRequest;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Copies and restores what the clients of Google Pub/Sub know about topics and queue groups besides their settings. Each entry is opaque.
@@ -25,14 +26,14 @@ public final class ProjectBackups {
 
     /** The entries of topics by their names, and those of queue groups by {@code TOPIC/GROUP}. */
     public Map<String, byte[]> export() {
+        return entries(new TopicAdmin(calls).rows("", true), new QueueGroupAdmin(calls).rows("", true));
+    }
+
+    static Map<String, byte[]> entries(Stream<io.holdfast.v1.Topic> topics, Stream<io.holdfast.v1.QueueGroup> groups) {
         Map<String, byte[]> entries = new TreeMap<>();
-        new TopicAdmin(calls)
-                .rows("", true)
-                .filter(topic -> topic.hasEntry())
+        topics.filter(topic -> topic.hasEntry())
                 .forEach(topic -> entries.put(topic.getName(), topic.getEntry().toByteArray()));
-        new QueueGroupAdmin(calls)
-                .rows("", true)
-                .filter(group -> group.hasEntry())
+        groups.filter(group -> group.hasEntry())
                 .forEach(group -> entries.put(
                         group.getTopic() + "/" + group.getName(),
                         group.getEntry().toByteArray()));

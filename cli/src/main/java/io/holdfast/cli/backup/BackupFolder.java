@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.local.IncidentalFiles;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A folder with backups of one cluster. Records are in {@code data/TOPIC-ID/PARTITION/}, and all backups share them. A backup exists when
@@ -100,7 +102,12 @@ final class BackupFolder {
 
     /** Files with the records of a partition, by offset. They are listed once, on the first call. Backups share them. */
     List<BatchFile> data(Snapshot.TopicPart topic, int partition) throws IOException {
-        String folder = folder(topic, partition);
+        return data(topic.partition(partition), null);
+    }
+
+    /** @param tail null for the shared files */
+    List<BatchFile> data(TopicPartition partition, Snapshot.@Nullable Tail tail) throws IOException {
+        String folder = folder(partition, tail);
         List<BatchFile> files = listed.get(folder);
         if (files == null) {
             files = BatchFile.in(store, folder);
@@ -110,12 +117,13 @@ final class BackupFolder {
     }
 
     /** Creates a file for the records of a partition from this offset on. */
-    BatchFile.Writer write(Snapshot.TopicPart topic, int partition, long first) throws IOException {
-        return new BatchFile.Writer(store, folder(topic, partition), first);
+    BatchFile.Writer write(TopicPartition partition, Snapshot.@Nullable Tail tail, long first) throws IOException {
+        return new BatchFile.Writer(store, folder(partition, tail), first);
     }
 
-    private static String folder(Snapshot.TopicPart topic, int partition) {
-        return "data/" + topic.folder() + "/" + partition + "/";
+    private static String folder(TopicPartition partition, Snapshot.@Nullable Tail tail) {
+        return "data/" + partition.topic() + "-" + Long.toUnsignedString(partition.topicId()) + "/"
+                + partition.partition() + (tail == null ? "" : "-" + tail.id()) + "/";
     }
 
     /** Oldest first. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the batches of one partition of a backup in order, and checks each of them. Fails if one is missing. */
@@ -31,8 +32,13 @@ final class BackupReader implements Closeable {
      * @throws IOException if records are missing
      */
     static List<BatchFile> files(BackupFolder folder, TopicPart topic, int partition, long from) throws IOException {
-        long end = topic.partitions().get(partition).end();
-        List<BatchFile> files = folder.data(topic, partition).stream()
+        Range range = topic.partitions().get(partition);
+        long end = range.end();
+        List<BatchFile> tail = range.tail() == null ? List.of() : folder.data(topic.partition(partition), range.tail());
+        // No shared file crosses the first offset of a tail. Later backups continue there.
+        List<BatchFile> files = Stream.concat(
+                        folder.data(topic, partition).stream().filter(file -> file.first() < range.sharedEnd()),
+                        tail.stream())
                 .filter(file -> file.end() > from && file.first() < end)
                 .toList();
         long next = from;

@@ -1,70 +1,61 @@
 package io.holdfast.cli.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.cli.backup.Snapshot.Committed;
-import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
+import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
-import io.holdfast.cli.backup.Snapshot.Keys;
-import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
-import io.holdfast.cli.backup.Snapshot.QueuePart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
-import io.holdfast.cli.declare.ConfigText;
-import io.holdfast.cli.declare.DeclarationText;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.security.Visibility;
+import io.holdfast.client.BackupCut;
 import io.holdfast.client.Compaction;
-import io.holdfast.client.ConsumerGroup;
-import io.holdfast.client.ConsumerGroupDescription;
-import io.holdfast.client.DeclaredQueue;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.PartitionDescription;
-import io.holdfast.client.PartitionKeys;
 import io.holdfast.client.Position;
-import io.holdfast.client.QueueDeclaration;
-import io.holdfast.client.QueueGroup;
-import io.holdfast.client.QueueGroupDescription;
-import io.holdfast.client.ScheduledPage;
-import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
-import io.holdfast.record.KeyHash;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a backup while the cluster runs. Reads sessions, group positions and declarations first, then scheduled records, then the records
- * of topics. So no position is beyond the records, and a scheduled record that is delivered meanwhile is not missing. Copies only records
- * that no earlier backup in the folder has.
+ * Makes a backup while the cluster runs. It copies most records first, then takes a cut, and then copies the rest. So the cluster has to keep
+ * the records of the cut only for a short time. Copies only records that no earlier backup in the folder has.
  */
 final class BackupRun {
-    private static final int SCHEDULE_PAGE = 1000;
+    private static final int CUTS_MAX = 10;
+    private static final Duration CUT_AGAIN = Duration.ofMillis(200);
+    private static final int PASSES_MAX = 5;
+    /** Few records arrive during a pass that has copied less than this. */
+    private static final long SHORT_PASS_BYTES = 64 << 20;
+    /** A topic that keeps tombstones for less time could lose one between two passes, so it is copied only after the cut. */
+    private static final Duration LASTING_TOMBSTONES = Duration.ofDays(1);
     /** Below this feature level there are no snapshots, sessions or retained messages, and a node may not know their calls. */
     private static final int SESSIONS_LEVEL = 2;
     /** Default of the nodes for topics that do not set it. */
     private static final Duration KEEP_TOMBSTONES = Duration.ofDays(7);
-    /** Default of the nodes for topics that do not set it. */
-    private static final Duration COMPACT_AFTER = Duration.ofMinutes(1);
 
     private final HoldfastClient client;
     private final BackupFolder folder;
     private final BackupStore.Hold hold;
     private final BatchCopier copier;
-    private final ObjectMapper json = new ObjectMapper();
 
     /**
      * @param hold lock on the folder, so that no other backup writes there
@@ -88,64 +79,166 @@ final class BackupRun {
     /** @param mayBePartial whether to leave out what the user may not see. Otherwise the backup of such a user fails */
     Snapshot run(boolean mayBePartial) throws IOException {
         boolean partial = isPartial(mayBePartial);
-        String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
-        ItemsPart sessions = null;
-        ItemsPart retained = null;
-        List<GroupSnapshotPart> groupSnapshots = List.of();
-        if (client.cluster().describe().featureLevel() >= SESSIONS_LEVEL) {
-            groupSnapshots = GroupSnapshotPart.read(client);
-            sessions = folder.sessions(Snapshot.id(time)).write(client.backups()::exportSessions, hold);
-            try {
-                retained = folder.retained(Snapshot.id(time)).write(client.backups()::exportRetained, hold);
-            } catch (HoldfastException e) {
-                requireOnlyHidden(e, mayBePartial);
-                partial = true;
+        int level = client.cluster().describe().featureLevel();
+        List<Snapshot> earlier = folder.list();
+        copyAhead(earlier);
+        try (CutSource source = source(level)) {
+            for (int cuts = 1; ; cuts++) {
+                try {
+                    Snapshot snapshot = snapshot(source, level >= SESSIONS_LEVEL, earlier, partial, mayBePartial);
+                    hold.check();
+                    folder.add(snapshot);
+                    return snapshot;
+                } catch (StaleCutException e) {
+                    if (cuts == CUTS_MAX) {
+                        throw new IOException("run it again: " + e.getMessage(), e);
+                    }
+                    LockSupport.parkNanos(cuts * CUT_AGAIN.toNanos());
+                }
             }
         }
-        List<QueueGroupPart> queueGroups = queueGroups();
-        ObjectNode namespaces = declarations(queueGroups);
-        List<ConsumerGroupPart> consumerGroups = consumerGroups();
-        List<Topic> topics = client.backups().topics();
-        Map<String, byte[]> projects = client.backups().projects().export();
-        partial |= isPartial(mayBePartial); // a permission may have been revoked while the lists were read
+    }
+
+    private void copyAhead(List<Snapshot> earlier) throws IOException {
+        long copied = Long.MAX_VALUE;
+        for (int pass = 0; pass < PASSES_MAX && copied >= SHORT_PASS_BYTES; pass++) {
+            List<Parallel.Task> tasks = new ArrayList<>();
+            for (Topic topic : client.backups().topics()) {
+                checkDeletionsAreThere(topic, earlier);
+                if (keepTombstones(topic).compareTo(LASTING_TOMBSTONES) >= 0) {
+                    Deletions.skipping(() -> tasks.addAll(copiesOf(BatchCopier.partitions(topic))));
+                }
+            }
+            long before = copier.bytes();
+            Parallel.run(tasks);
+            copied = copier.bytes() - before;
+        }
+    }
+
+    private List<Parallel.Task> copiesOf(List<TopicPartition> partitions) {
+        List<Long> starts = client.topics().offsets(partitions, Position.earliest());
+        List<Long> ends = client.topics().offsets(partitions, Position.latest());
+        return IntStream.range(0, partitions.size())
+                .<Parallel.Task>mapToObj(p -> () ->
+                        Deletions.skipping(() -> copier.copyRemaining(partitions.get(p), starts.get(p), ends.get(p))))
+                .toList();
+    }
+
+    private CutSource source(int level) {
+        if (level >= AtomicCut.FEATURE_LEVEL) {
+            try {
+                return new AtomicCut(client, copier);
+            } catch (HoldfastException e) {
+                if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                    throw e;
+                }
+                Output.error("a transaction that commits during this backup can be partial in it: " + e.getMessage());
+            }
+        }
+        return new OrderedCut(client, copier);
+    }
+
+    /** Sessions and snapshots of groups are positions, so they precede the cut. Retained messages can be results, so they follow it. */
+    private Snapshot snapshot(
+            CutSource source, boolean hasSessions, List<Snapshot> earlier, boolean wasPartial, boolean mayBePartial)
+            throws IOException {
+        String time = now();
+        String id = Snapshot.id(time);
+        Set<Long> olderTopics =
+                client.backups().topics().stream().map(Topic::id).collect(Collectors.toSet());
+        List<GroupSnapshotPart> groupSnapshots = hasSessions ? GroupSnapshotPart.read(client) : List.of();
+        ItemsPart sessions = hasSessions ? folder.sessions(id).write(client.backups()::exportSessions, hold) : null;
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
-        for (Topic topic : topics) {
-            List<ScheduledRecord> records = scheduled(client, topic.name());
+        BackupCut taken = source.take((topic, records) -> {
             if (!records.isEmpty()) {
                 hold.check();
-                scheduled.put(topic.name(), folder.storeScheduled(Snapshot.id(time), topic.name(), records));
+                scheduled.put(topic.name(), folder.storeScheduled(id, topic.name(), records));
             }
+        });
+        ExchangeAdmin exchanges = client.exchanges();
+        Declarations routes = exchanges.isAvailable() ? Declarations.of(exchanges, List.of()) : Declarations.none();
+        boolean partial = isPartial(mayBePartial) || wasPartial; // a permission may have been revoked meanwhile
+        ItemsPart retained = null;
+        try {
+            retained = hasSessions ? folder.retained(id).write(client.backups()::exportRetained, hold) : null;
+        } catch (HoldfastException e) {
+            requireOnlyHidden(e, mayBePartial);
+            partial = true;
         }
-        List<Snapshot> earlier = folder.list();
-        List<TopicPart> parts = new ArrayList<>();
-        List<Parallel.Task> tasks = new ArrayList<>();
-        for (Topic topic : topics) {
-            checkDeletionsAreThere(topic, earlier);
-            long started = System.nanoTime();
-            TopicPart part = ranges(topic);
-            Duration after = compactAfter(topic);
-            for (int p = 0; p < part.partitions().size(); p++) {
-                int partition = p;
-                tasks.add(() -> part.partitions().set(partition, copier.copy(part, partition, after, started)));
-            }
-            parts.add(part);
-        }
-        Parallel.run(tasks);
-        Snapshot snapshot = new Snapshot(
+        Map<String, TopicPart> topics = copy(source, taken, id, earlier);
+        BackupCut cut = new BackupCut(
+                taken.logs().stream()
+                        .filter(log -> topics.containsKey(log.topic().name()))
+                        .toList(),
+                taken.queueGroups(),
+                taken.consumerGroups(),
+                taken.projects());
+        scheduled.keySet().retainAll(topics.keySet());
+        Set<String> lasting = topics.values().stream()
+                .filter(topic -> olderTopics.contains(topic.topicId()))
+                .map(TopicPart::name)
+                .collect(Collectors.toSet());
+        return new Snapshot(
                 time,
-                parts,
-                queueGroups,
-                consumerGroups,
-                groupSnapshots,
+                List.copyOf(topics.values()),
+                SnapshotParts.queueGroups(cut),
+                SnapshotParts.consumerGroups(cut),
+                groupSnapshots.stream()
+                        .filter(part -> lasting.contains(part.topic()))
+                        .toList(),
                 scheduled,
-                namespaces,
-                projects.isEmpty() ? null : projects,
+                SnapshotParts.namespaces(cut, routes),
+                cut.projects().isEmpty() ? null : cut.projects(),
                 sessions,
                 retained,
-                partial);
-        hold.check();
-        folder.add(snapshot);
-        return snapshot;
+                partial,
+                source.finish(cut));
+    }
+
+    static String now() {
+        return Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+
+    /** Returns the topics whose records are complete, by name. */
+    private static Map<String, TopicPart> copy(CutSource source, BackupCut cut, String id, List<Snapshot> earlier)
+            throws IOException {
+        Map<String, TopicPart> topics = new LinkedHashMap<>();
+        Set<String> deleted = ConcurrentHashMap.newKeySet();
+        List<Parallel.Task> tasks = new ArrayList<>();
+        for (BackupCut.Log log : cut.logs()) {
+            checkDeletionsAreThere(log.topic(), earlier);
+            Range[] ranges = new Range[log.partitions().size()];
+            topics.put(log.topic().name(), SnapshotParts.topic(log, Arrays.asList(ranges)));
+            IntStream.range(0, ranges.length)
+                    .forEach(p -> tasks.add(() -> {
+                        Range range = source.copy(log, p, id);
+                        if (range == null) {
+                            deleted.add(log.topic().name());
+                        } else {
+                            ranges[p] = range;
+                        }
+                    }));
+        }
+        runAll(tasks);
+        topics.keySet().removeAll(deleted);
+        return topics;
+    }
+
+    /** A stale cut does not stop the other tasks: none may still write when the next cut begins, and that one needs their records too. */
+    private static void runAll(List<Parallel.Task> tasks) throws IOException {
+        Queue<StaleCutException> stale = new ConcurrentLinkedQueue<>();
+        Parallel.run(tasks.stream()
+                .<Parallel.Task>map(task -> () -> {
+                    try {
+                        task.run();
+                    } catch (StaleCutException e) {
+                        stale.add(e);
+                    }
+                })
+                .toList());
+        if (!stale.isEmpty()) {
+            throw stale.remove();
+        }
     }
 
     private boolean isPartial(boolean mayBePartial) throws IOException {
@@ -174,17 +267,18 @@ final class BackupRun {
      * its tombstone. A restore would then bring the key back.
      */
     private static void checkDeletionsAreThere(Topic topic, List<Snapshot> earlier) throws IOException {
-        Compaction compaction = topic.config().compaction();
+        if (topic.config().compaction() == null) {
+            return;
+        }
         Snapshot before = earlier.stream()
                 .filter(one -> one.topics().stream().anyMatch(part -> part.topicId() == topic.id()))
                 .max(Comparator.comparing(Snapshot::instant))
                 .orElse(null);
-        if (compaction == null || before == null) {
+        if (before == null) {
             return;
         }
-        Duration said = compaction.keepTombstones();
-        Duration kept = said == null ? KEEP_TOMBSTONES : said;
-        if (Duration.between(before.instant(), Instant.now()).compareTo(kept) >= 0) {
+
+        if (Duration.between(before.instant(), Instant.now()).compareTo(keepTombstones(topic)) >= 0) {
             throw new IOException("use a new folder: the last backup in this one, of " + before.time()
                     + ", is older than the tombstones of topic " + topic.name()
                     + ", so deletions may be missing."
@@ -192,148 +286,8 @@ final class BackupRun {
         }
     }
 
-    /** Null if the topic is not compacted, or if it is compacted at once, when no copy would be fast enough. */
-    private static @Nullable Duration compactAfter(Topic topic) {
+    private static Duration keepTombstones(Topic topic) {
         Compaction compaction = topic.config().compaction();
-        if (compaction == null) {
-            return null;
-        }
-        Duration said = compaction.after();
-        Duration after = said == null ? COMPACT_AFTER : said;
-        return after.isZero() ? null : after;
-    }
-
-    private ObjectNode settings(Record config) {
-        return json.valueToTree(ConfigText.text(config));
-    }
-
-    private List<QueueGroupPart> queueGroups() {
-        List<QueueGroupPart> parts = new ArrayList<>();
-        for (QueueGroup group : client.backups().queueGroups()) {
-            List<Long> floors = new ArrayList<>();
-            List<byte[]> deadLetterStates = new ArrayList<>();
-            for (QueueGroupDescription.Partition partition :
-                    client.queueGroups().describe(group.topic(), group.name()).partitions()) {
-                HoldfastException error = partition.error();
-                if (error != null) {
-                    throw new HoldfastException(
-                            error.reason(),
-                            error.outcome(),
-                            "try again: the position of group " + group.name() + " is not known: "
-                                    + error.getMessage());
-                }
-                floors.add(partition.floor());
-                deadLetterStates.add(partition.deadLetterState());
-            }
-            parts.add(new QueueGroupPart(
-                    group.topic(),
-                    group.name(),
-                    settings(group.config().toBuilder().start(null).build()),
-                    floors,
-                    deadLetterStates,
-                    null));
-        }
-        return parts;
-    }
-
-    /** Marks the groups of declared queues. A queue that is newer than the list of groups is left out. Null if there are no declarations. */
-    private @Nullable ObjectNode declarations(List<QueueGroupPart> groups) {
-        ExchangeAdmin exchanges = client.exchanges();
-        if (!exchanges.isAvailable()) {
-            return null;
-        }
-        Map<String, DeclaredQueue> byGroup = new LinkedHashMap<>();
-        exchanges
-                .queues(ExchangeAdmin.ALL_NAMESPACES)
-                .forEach(queue -> byGroup.put(queue.topic() + "/" + queue.group(), queue));
-        List<DeclaredQueue> queues = new ArrayList<>();
-        for (int i = 0; i < groups.size(); i++) {
-            QueueGroupPart group = groups.get(i);
-            DeclaredQueue queue = byGroup.get(group.topic() + "/" + group.name());
-            if (queue != null) {
-                QueueDeclaration declared = queue.declaration();
-                groups.set(i, group.of(new QueuePart(declared.namespace(), declared.name(), queue.ownsTopic())));
-                queues.add(queue);
-            }
-        }
-        Declarations lasting = Declarations.of(exchanges, queues).lasting();
-        return lasting.isEmpty() ? null : DeclarationText.json(lasting);
-    }
-
-    private List<ConsumerGroupPart> consumerGroups() {
-        List<ConsumerGroupPart> parts = new ArrayList<>();
-        for (ConsumerGroup group : client.consumerGroups().list()) {
-            List<Committed> committed = new ArrayList<>();
-            for (ConsumerGroupDescription.Partition partition :
-                    client.consumerGroups().describe(group.name()).partitions()) {
-                Long offset = partition.committed();
-                if (offset != null) {
-                    committed.add(new Committed(
-                            partition.partition().topic(),
-                            partition.partition().partition(),
-                            offset,
-                            partition.metadata()));
-                }
-            }
-            parts.add(new ConsumerGroupPart(group.name(), settings(group.config()), committed));
-        }
-        return parts;
-    }
-
-    /** All scheduled records of a topic. */
-    static List<ScheduledRecord> scheduled(HoldfastClient client, String topic) {
-        List<ScheduledRecord> records = new ArrayList<>();
-        ScheduledPage page;
-        String next = "";
-        do {
-            page = client.schedules().list(topic, next, SCHEDULE_PAGE);
-            records.addAll(page.records());
-            next = page.nextPage();
-        } while (!next.isEmpty());
-        return records;
-    }
-
-    private TopicPart ranges(Topic topic) throws IOException {
-        int partitions = topic.config().partitions();
-        List<TopicPartition> all = IntStream.range(0, partitions)
-                .mapToObj(p -> new TopicPartition(topic.name(), p, topic.id()))
-                .toList();
-        List<Long> starts = client.topics().offsets(all, Position.earliest());
-        List<Long> ends = client.topics().offsets(all, Position.latest());
-        List<Range> ranges = new ArrayList<>();
-        for (int p = 0; p < partitions; p++) {
-            ranges.add(new Range(starts.get(p), Math.max(starts.get(p), ends.get(p))));
-        }
-        return new TopicPart(
-                topic.name(),
-                topic.id(),
-                settings(topic.config()),
-                ranges,
-                keys(topic.name(), partitions),
-                topic.deadLetters());
-    }
-
-    /** Null if all partitions have equal shares of the keys. */
-    private @Nullable List<Keys> keys(String topic, int partitions) throws IOException {
-        List<PartitionDescription> routes = client.topics().partitions(topic);
-        boolean equal = true;
-        List<Keys> keys = new ArrayList<>();
-        for (PartitionDescription route : routes) {
-            long first = route.keys().hashFirst();
-            long last = route.keys().hashLast();
-            PartitionKeys.Split split = route.keys().split();
-            if (first > last || routes.size() != partitions) {
-                throw new IOException("run it again in a moment: topic " + topic + " is getting more partitions");
-            }
-            int partition = route.partition().partition();
-            equal &= first == KeyHash.rangeFirst(partition, routes.size())
-                    && last == KeyHash.rangeLast(partition, routes.size())
-                    && split == null;
-            keys.add(
-                    split == null
-                            ? new Keys(first, last, null, null)
-                            : new Keys(first, last, split.parent(), split.parentEnd()));
-        }
-        return equal ? null : keys;
+        return Objects.requireNonNullElse(compaction == null ? null : compaction.keepTombstones(), KEEP_TOMBSTONES);
     }
 }

@@ -1,27 +1,28 @@
 package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.BatchFile.Frame;
-import io.holdfast.cli.backup.Snapshot.Range;
-import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.StoredBatch;
 import io.holdfast.client.StoredBatches;
+import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.record.InvalidBatchException;
 import io.holdfast.record.RecordBatch;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /** Copies the batches of partitions from the cluster into the files of a backup. Any thread. */
 final class BatchCopier {
     private static final int READ_BYTES = 4 << 20;
-    /** How often to continue a compacted partition to its new end before giving up. */
-    private static final int PASSES_MAX = 100;
 
     private final HoldfastClient client;
     private final BackupFolder folder;
@@ -29,6 +30,13 @@ final class BatchCopier {
     private final long fileBytesMax;
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
+    /** Where the shared files of each partition end. */
+    private final Map<TopicPartition, Long> copiedUntil = new ConcurrentHashMap<>();
+
+    /** A call that reads batches. */
+    interface BatchSource {
+        StoredBatches read(TopicPartition partition, long offset, long untilOffset, int bytesMax);
+    }
 
     /**
      * @param hold lock on the folder, so that no other backup writes there
@@ -51,69 +59,89 @@ final class BatchCopier {
         return bytes.get();
     }
 
+    static TopicPartition partition(Topic topic, int partition) {
+        return new TopicPartition(topic.name(), partition, topic.id());
+    }
+
+    static List<TopicPartition> partitions(Topic topic) {
+        return IntStream.range(0, topic.config().partitions())
+                .mapToObj(p -> partition(topic, p))
+                .toList();
+    }
+
+    /** Like {@link #copy}, but passes over records that are deleted meanwhile. Returns the offset from which the files have all. */
+    long copyRemaining(TopicPartition partition, long start, long end) throws IOException {
+        long from = start;
+        while (true) {
+            try {
+                copy(client.backups()::read, partition, from, end);
+                return from;
+            } catch (StaleCutException e) {
+                long earliest = client.topics().offset(partition, Position.earliest());
+                if (earliest <= from) {
+                    throw e;
+                }
+                from = Math.min(end, earliest);
+            }
+        }
+    }
+
     /**
-     * Copies the records of a partition. In a compacted topic, a record can be replaced by one after the end of the range, and deleted
-     * before it is copied. That takes at least {@code after}. So this method continues to the new end of the partition, until one pass
-     * takes less than {@code after}. Then all records that replaced a missing one are in the copy.
+     * Copies those committed records of a range that the shared files do not have yet.
      *
-     * @param after null if the topic is not compacted
-     * @param started {@link System#nanoTime} before the end of the range was read
-     * @return the offsets that were copied
+     * @throws StaleCutException if some are deleted
      */
-    Range copy(TopicPart topic, int partition, @Nullable Duration after, long started) throws IOException {
-        long start = topic.partitions().get(partition).start();
-        long end = topic.partitions().get(partition).end();
-        long next = start;
-        for (BatchFile file : folder.data(topic, partition)) {
+    void copy(BatchSource source, TopicPartition partition, long start, long end) throws IOException {
+        long next = Math.max(start, copiedUntil.getOrDefault(partition, 0L));
+        for (BatchFile file : folder.data(partition, null)) {
             next = Math.max(next, file.end());
         }
-        long passStarted = started;
-        for (int pass = 0; pass < PASSES_MAX; pass++) {
-            next = copyUntil(topic, partition, next, end);
-            if (after == null
-                    || Duration.ofNanos(System.nanoTime() - passStarted).compareTo(after) < 0) {
-                return new Range(start, end);
-            }
-            passStarted = System.nanoTime();
-            end = Math.max(
-                    end,
-                    client.topics()
-                            .offset(new TopicPartition(topic.name(), partition, topic.topicId()), Position.latest()));
-        }
-        throw new IOException(
-                "let topic " + topic.name() + " compact later (--compact-after): it deletes replaced records after "
-                        + after + ", which is less than the time that the backup needs to copy new ones");
-    }
-
-    /** @return the next offset to copy: the end, or a later one if an earlier backup has it */
-    private long copyUntil(TopicPart topic, int partition, long from, long end) throws IOException {
-        long next = from;
         while (next < end) {
-            try (BatchFile.Writer writer = folder.write(topic, partition, next)) {
+            try (BatchFile.Writer writer = folder.write(partition, null, next)) {
                 while (next < end && writer.size() < fileBytesMax) {
-                    next = copySome(topic, partition, next, end, writer);
+                    next = copySome(source, partition, next, end, writer);
                 }
-                hold.check();
-                writer.finish();
-                records.addAndGet(writer.records());
-                bytes.addAndGet(writer.size());
+                finish(writer);
+                copiedUntil.put(partition, next);
             }
         }
-        return next;
     }
 
-    private long copySome(TopicPart topic, int partition, long from, long end, BatchFile.Writer writer)
+    /** @param uncommitted ranges that become gaps: the first offset of each and the offset after it, in turn */
+    void copyTail(BatchSource source, TopicPartition partition, Snapshot.Tail tail, long end, List<Long> uncommitted)
+            throws IOException {
+        Deque<Long> bounds = new ArrayDeque<>(uncommitted);
+        bounds.add(end);
+        long next = tail.from();
+        while (next < end) {
+            try (BatchFile.Writer writer = folder.write(partition, tail, next)) {
+                while (next < end && writer.size() < fileBytesMax) {
+                    next = next < bounds.element()
+                            ? copySome(source, partition, next, bounds.element(), writer)
+                            : addGap(bounds.remove(), bounds.remove(), writer);
+                }
+                finish(writer);
+            }
+        }
+    }
+
+    private void finish(BatchFile.Writer writer) throws IOException {
+        hold.check();
+        writer.finish();
+        records.addAndGet(writer.records());
+        bytes.addAndGet(writer.size());
+    }
+
+    private static long copySome(
+            BatchSource source, TopicPartition partition, long from, long end, BatchFile.Writer writer)
             throws IOException {
         StoredBatches read;
         try {
-            read = client.backups()
-                    .read(new TopicPartition(topic.name(), partition, topic.topicId()), from, end, READ_BYTES);
+            read = source.read(partition, from, end, READ_BYTES);
         } catch (HoldfastException e) {
             if (e.reason() == ErrorReason.OFFSET_OUT_OF_RANGE) {
-                throw new IOException(
-                        "run it again: records of " + topic.name() + "/" + partition + " from offset " + from
-                                + " on were deleted during the backup",
-                        e);
+                throw new StaleCutException(
+                        "records of " + partition + " from offset " + from + " on were deleted during the backup");
             }
             throw e;
         }
@@ -132,7 +160,7 @@ final class BatchCopier {
         }
         next = addGap(next, Math.min(end, read.nextOffset()), writer);
         if (next == from) {
-            throw new IOException("nothing could be read of " + topic.name() + "/" + partition + " at offset " + from);
+            throw new IOException("nothing could be read of " + partition + " at offset " + from);
         }
         return next;
     }

@@ -41,6 +41,7 @@ final class GroupRestore {
 
     private final HoldfastClient client;
     private final RestoreChoice choice;
+    private final CutRestore cut;
     private final List<String> failures = new ArrayList<>();
     /** The topics of the groups that have failed. */
     private final Set<String> incomplete = new HashSet<>();
@@ -49,16 +50,17 @@ final class GroupRestore {
 
     private record Positioned(String topic, String name, QueueGroupConfig config) {}
 
-    GroupRestore(HoldfastClient client, RestoreChoice choice) {
+    GroupRestore(HoldfastClient client, RestoreChoice choice, CutRestore cut) {
         this.client = client;
         this.choice = choice;
+        this.cut = cut;
     }
 
     /** Creates the queue groups of a topic. Those that send records elsewhere are paused until {@link #resumeQueueGroups}. */
     void restoreQueueGroups(TopicPart topic, Map<String, List<Long>> ends) {
         String name = choice.newName(topic.name());
         for (QueueGroupPart group : choice.groups().queueGroups()) {
-            if (group.topic().equals(topic.name())) {
+            if (group.topic().equals(topic.name()) && (choice.isWhole() || !cut.isDeleted(group))) {
                 attempt(
                         "queue group " + group.name() + " of topic " + name,
                         List.of(name),
@@ -104,6 +106,16 @@ final class GroupRestore {
             } // the cluster is not available, so each further group would wait as long
             failures.add(what + ": " + e.getMessage());
             incomplete.addAll(topics);
+        }
+    }
+
+    /** For a step that sends records elsewhere. After a failure their target may be missing, so the step waits for the resumed restore. */
+    void attemptIfComplete(String what, String topic, Runnable restore) {
+        if (failures.isEmpty()) {
+            attempt(what, List.of(topic), restore);
+        } else {
+            failures.add(what);
+            incomplete.add(topic);
         }
     }
 
@@ -153,10 +165,11 @@ final class GroupRestore {
                                     .start(UNFINISHED)
                                     .build());
         }
+        List<Long> starts = client.topics().offsets(topic, Position.earliest());
         for (int p = 0;
                 withPositions && p < Math.min(ends.size(), group.floors().size());
                 p++) {
-            long floor = Math.min(group.floors().get(p), ends.get(p));
+            long floor = Math.max(starts.get(p), Math.min(group.floors().get(p), ends.get(p)));
             List<byte[]> states = group.deadLetterStates();
             client.backups()
                     .restorePosition(
@@ -164,6 +177,10 @@ final class GroupRestore {
                             group.name(),
                             floor,
                             states == null ? new byte[0] : states.get(p));
+        }
+        cut.restoreSettled(group);
+        if (cut.isDeleted(group)) {
+            return;
         }
         if (!writesElsewhere) {
             client.queueGroups().update(topic, group.name(), config);

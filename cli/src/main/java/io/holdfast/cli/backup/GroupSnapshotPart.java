@@ -33,7 +33,7 @@ record GroupSnapshotPart(
                         new TreeMap<>(one.labels()),
                         client.backups().exportSnapshot(one.name())));
             } catch (HoldfastException e) {
-                if (e.reason() != ErrorReason.SNAPSHOT_NOT_FOUND) {
+                if (!Deletions.explain(e)) {
                     throw e;
                 }
             }

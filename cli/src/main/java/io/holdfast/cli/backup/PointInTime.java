@@ -92,7 +92,8 @@ final class PointInTime {
                 null,
                 null,
                 null,
-                first.partial());
+                first.partial(),
+                null);
     }
 
     private Snapshot state(Predicate<String> isWanted) throws IOException {
@@ -102,7 +103,8 @@ final class PointInTime {
                 .filter(group -> kept.containsKey(group.topic()))
                 .forEach(groups::add);
         List<QueueGroupPart> newGroups = later.queueGroups().stream()
-                .filter(group -> added.containsKey(group.topic()))
+                .filter(group ->
+                        added.containsKey(group.topic()) && !CutPart.in(later).isDeleted(group))
                 .map(this::atStart)
                 .toList();
         groups.addAll(newGroups);
@@ -125,7 +127,8 @@ final class PointInTime {
                 projects,
                 earlier.sessions(),
                 earlier.retained(),
-                earlier.partial() || later.partial());
+                earlier.partial() || later.partial(),
+                CutPart.in(earlier).onlyOf(kept.keySet()));
     }
 
     private void chooseTopics(Predicate<String> isWanted) throws IOException {
@@ -134,7 +137,9 @@ final class PointInTime {
         Set<String> earlierNames =
                 earlier.topics().stream().map(TopicPart::name).collect(Collectors.toSet());
         for (TopicPart topic : later.topics()) {
-            if (!ofEarlier.containsKey(topic.topicId()) && isWanted.test(topic.name())) {
+            if (!ofEarlier.containsKey(topic.topicId())
+                    && isWanted.test(topic.name())
+                    && !CutPart.in(later).deletedTopics().contains(topic.name())) {
                 TopicPart then = with(topic, topic.settings(), ranges(List.of(), topic));
                 if (then.records() > 0 || !earlierNames.contains(topic.name())) {
                     added.put(topic.name(), then);

@@ -91,7 +91,8 @@ final class RestoreRun {
             }
         }
         Parallel.run(tasks);
-        GroupRestore groups = new GroupRestore(client, choice);
+        CutRestore cut = new CutRestore(client, choice);
+        GroupRestore groups = new GroupRestore(client, choice, cut);
         sessions.run(client, groups);
         for (TopicPart topic : choice.parts()) {
             restoreScheduled(topic, groups);
@@ -103,10 +104,12 @@ final class RestoreRun {
         if (choice.isWhole()) {
             groups.restoreConsumerGroups(ends);
         }
+        cut.restoreRest(groups);
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
             groups.restoreSettings(choice.newName(topic.name()), topics.config(topic));
         }
         groups.resumeQueueGroups();
+        cut.deleteTopics(groups);
         groups.checkComplete();
     }
 

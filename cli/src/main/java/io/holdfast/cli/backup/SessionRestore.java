@@ -44,6 +44,8 @@ final class SessionRestore {
         if (source == null) {
             return;
         }
+        List<Long> topicIds =
+                source.topics().stream().map(Snapshot.TopicPart::topicId).toList();
         try {
             // First, because a session can have a retained message in flight.
             restore(
@@ -56,7 +58,7 @@ final class SessionRestore {
                     "sessions",
                     folder.sessions(source.id()),
                     source.sessions(),
-                    client.backups()::restoreSessions,
+                    sessions -> client.backups().restoreSessions(sessions, topicIds),
                     progress);
         } catch (UncheckedIOException e) {
             throw e.getCause();

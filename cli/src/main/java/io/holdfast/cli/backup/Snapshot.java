@@ -3,6 +3,7 @@ package io.holdfast.cli.backup;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.client.TopicPartition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a cluster at a time, without the records.
  *
- * @param time when the backup started, ISO 8601. Group positions are from then; the ends of partitions are a little later
+ * @param time when the cut began, ISO 8601. The backup has all that was acknowledged by then
  * @param consumerGroups called {@code streamGroups} in the first backups
  * @param groupSnapshots snapshots of queue groups; null or empty if there are none
  * @param scheduled scheduled records, by topic
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param sessions of MQTT; null if there are none
  * @param retained messages of MQTT; null if there are none
  * @param partial whether the backup has only what its user may see; false in backups of version 0.1, which did not check
+ * @param cut null unless the cluster has taken the cut; see {@link AtomicCut}
  */
 record Snapshot(
         String time,
@@ -42,7 +44,9 @@ record Snapshot(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart retained,
 
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CutPart cut) {
 
     /**
      * @param settings in the form of a file for holdfast apply
@@ -60,8 +64,8 @@ record Snapshot(
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Boolean deadLetters) {
-        String folder() {
-            return name + "-" + Long.toUnsignedString(topicId);
+        TopicPartition partition(int partition) {
+            return new TopicPartition(name, partition, topicId);
         }
 
         long records() {
@@ -84,8 +88,29 @@ record Snapshot(
             @Nullable Integer parent,
             @Nullable Long parentEnd) {}
 
-    /** Offsets from {@code start} to before {@code end}. */
-    record Range(long start, long end) {}
+    /**
+     * Offsets from {@code start} to before {@code end}.
+     *
+     * @param tail null unless a transaction was open
+     */
+    record Range(
+            long start,
+            long end,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Tail tail) {
+        Range(long start, long end) {
+            this(start, end, null);
+        }
+
+        /** The records before it are in the files that all backups share. */
+        long sharedEnd() {
+            return tail == null ? end : Math.min(end, tail.from);
+        }
+    }
+
+    /** The records from the first open transaction on. They have files of their own, because a later backup can have that transaction. */
+    record Tail(long from, String id) {}
 
     /**
      * @param floors by partition: all records before this offset are settled
@@ -102,11 +127,7 @@ record Snapshot(
             List<byte[]> deadLetterStates,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            QueuePart queue) {
-        QueueGroupPart of(QueuePart declared) {
-            return new QueueGroupPart(topic, name, settings, floors, deadLetterStates, declared);
-        }
-    }
+            QueuePart queue) {}
 
     /** Names a queue in {@code namespaces}. */
     record QueuePart(String namespace, String name, boolean ownsTopic) {}

@@ -6,10 +6,13 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.ScheduledPage;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * of them scheduled again, and some in the log already.
  */
 final class WaitingRecords {
+    private static final int PAGE_RECORDS = 1000;
     private static final int SENT_AT_ONCE = 100;
     private static final int BYTES_AT_ONCE = 512 << 10;
 
@@ -44,13 +50,32 @@ final class WaitingRecords {
         this.waiting = waiting;
     }
 
+    /** All scheduled records of a topic; none if it was deleted. */
+    static List<ScheduledRecord> of(HoldfastClient client, Topic topic) throws IOException {
+        List<ScheduledRecord> records = new ArrayList<>();
+        Deletions.skipping(() -> records.addAll(list(client, topic.name())));
+        records.removeIf(one -> !one.id().endsWith("-" + topic.id())); // of a new topic with the name
+        return records;
+    }
+
+    private static List<ScheduledRecord> list(HoldfastClient client, String topic) {
+        List<ScheduledRecord> records = new ArrayList<>();
+        String next = "";
+        do {
+            ScheduledPage page = client.schedules().list(topic, next, PAGE_RECORDS);
+            records.addAll(page.records());
+            next = page.nextPage();
+        } while (!next.isEmpty());
+        return records;
+    }
+
     /** Whether all records of a partition from this offset on were among those that were scheduled. */
     boolean haveComeSince(int partition, long offset) {
         Map<Content, Integer> expected = new HashMap<>();
         waiting.stream()
                 .filter(one -> one.partition() == partition)
                 .forEach(one -> expected.merge(content(one.record()), 1, Integer::sum));
-        return inTheLog(partition, offset).stream().allMatch(record -> take(record, expected));
+        return inTheLog(partition, offset, any -> true).stream().allMatch(record -> take(record, expected));
     }
 
     /**
@@ -72,10 +97,12 @@ final class WaitingRecords {
     private void restore(int partition, List<ScheduledRecord> wanted, long end) {
         // In this order: a record that is delivered between the two steps is seen twice rather than never.
         Map<Content, Integer> present = new HashMap<>();
-        BackupRun.scheduled(client, topic).stream()
+        list(client, topic).stream()
                 .filter(one -> one.partition() == partition)
                 .forEach(one -> present.merge(content(one.record()), 1, Integer::sum));
-        inTheLog(partition, end).forEach(record -> present.merge(record, 1, Integer::sum));
+        Set<Content> contents =
+                wanted.stream().map(one -> content(one.record())).collect(Collectors.toSet());
+        inTheLog(partition, end, contents::contains).forEach(record -> present.merge(record, 1, Integer::sum));
         List<ProducerRecord> missing = wanted.stream()
                 .map(ScheduledRecord::record)
                 .filter(record -> !take(content(record), present))
@@ -113,14 +140,17 @@ final class WaitingRecords {
         return true;
     }
 
-    private List<Content> inTheLog(int partition, long offset) {
+    private List<Content> inTheLog(int partition, long offset, Predicate<Content> isWanted) {
         List<Content> records = new ArrayList<>();
         try (Reader reader = client.newReader(ReaderSettings.builder(topic)
                 .partition(partition)
                 .from(Position.offset(offset))
                 .build())) {
             for (ReceivedRecord one : reader) {
-                records.add(content(one.key(), one.value(), one.headers(), one.timestampMs()));
+                Content content = content(one.key(), one.value(), one.headers(), one.timestampMs());
+                if (isWanted.test(content)) {
+                    records.add(content);
+                }
             }
         }
         return records;

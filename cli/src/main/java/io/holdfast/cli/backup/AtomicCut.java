@@ -1,0 +1,145 @@
+package io.holdfast.cli.backup;
+
+import io.holdfast.cli.Output;
+import io.holdfast.cli.backup.Snapshot.Range;
+import io.holdfast.client.BackupCut;
+import io.holdfast.client.BackupCuts;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.TopicPartition;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Lets the cluster take the cut, and holds its records until this object is closed. See docs/design/backups.md. */
+final class AtomicCut implements CutSource {
+    static final int FEATURE_LEVEL = 3;
+
+    private static final long RENEW_SECONDS = 5;
+    private static final Duration COMMIT_WAIT = Duration.ofSeconds(5);
+    private static final Duration COMMIT_WAIT_MAX = Duration.ofSeconds(30);
+
+    private final HoldfastClient client;
+    private final BackupCuts cuts;
+    private final BatchCopier copier;
+    private final long holdId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
+    private boolean holdsSchedules;
+    private long generation;
+    private String time = "";
+
+    AtomicCut(HoldfastClient client, BatchCopier copier) {
+        this.client = client;
+        this.cuts = client.backups().cuts();
+        this.copier = copier;
+        generation = hold(false);
+        renewals.scheduleWithFixedDelay(this::renew, RENEW_SECONDS, RENEW_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private synchronized long hold(boolean schedules) {
+        holdsSchedules = schedules;
+        return cuts.hold(holdId, schedules);
+    }
+
+    private synchronized void renew() {
+        try {
+            if (!renewals.isShutdown()) {
+                hold(holdsSchedules);
+            }
+        } catch (HoldfastException e) {
+            // The next renewal can be in time. If not, finish() finds another generation.
+        }
+    }
+
+    @Override
+    public BackupCut take(Schedules schedules) throws IOException {
+        hold(true);
+        BackupCut cut = ask();
+        time = BackupRun.now();
+        for (BackupCut.Log log : cut.logs()) {
+            long count = log.partitions().stream()
+                    .mapToLong(partition -> partition.schedule().records())
+                    .sum();
+            if (count > 0 && !log.deleted()) {
+                schedules.store(log.topic(), scheduled(log, count));
+            }
+        }
+        hold(false);
+        return cut;
+    }
+
+    private BackupCut ask() {
+        try {
+            return cuts.take(COMMIT_WAIT);
+        } catch (HoldfastException e) {
+            if (!e.isRetryable()) {
+                throw e;
+            }
+            Output.error("no cut yet, so commits may wait up to " + COMMIT_WAIT_MAX.toSeconds()
+                    + " s for the next attempt (" + e.getMessage() + ")");
+            return cuts.take(COMMIT_WAIT_MAX);
+        }
+    }
+
+    /** The count finds a record that a leader has appended before it knew of the hold. */
+    private List<ScheduledRecord> scheduled(BackupCut.Log log, long count) throws IOException {
+        List<ScheduledRecord> records = WaitingRecords.of(client, log.topic()).stream()
+                .filter(one -> one.partition() < log.partitions().size()
+                        && log.partitions().get(one.partition()).schedule().includes(one))
+                .toList();
+        if (records.size() != count) {
+            hold(false);
+            throw new StaleCutException(
+                    "scheduled records of topic " + log.topic().name() + " left during the backup");
+        }
+        return records;
+    }
+
+    @Override
+    public Range copy(BackupCut.Log log, int partition, String id) throws IOException {
+        BackupCut.Partition cut = log.partitions().get(partition);
+        TopicPartition source = BatchCopier.partition(log.topic(), partition);
+        Snapshot.Tail tail = cut.uncommitted().isEmpty()
+                ? null
+                : new Snapshot.Tail(cut.uncommitted().get(0), id);
+        Range range = new Range(cut.start(), cut.end(), tail);
+        try {
+            copier.copy(cuts::read, source, range.start(), range.sharedEnd());
+            if (tail != null) {
+                copier.copyTail(cuts::read, source, tail, range.end(), cut.uncommitted());
+            }
+        } catch (HoldfastException e) {
+            if (!Deletions.explain(e)) {
+                throw e;
+            }
+            throw new StaleCutException("topic " + source.topic() + " was deleted during the backup");
+        }
+        return range;
+    }
+
+    @Override
+    public CutPart finish(BackupCut cut) throws StaleCutException {
+        long before = generation;
+        generation = hold(false);
+        if (generation != before) {
+            throw new StaleCutException(
+                    "the cluster did not hear from the backup for 30 s, and may have deleted records");
+        }
+        return CutPart.of(cut, time);
+    }
+
+    @Override
+    public synchronized void close() {
+        renewals.shutdown();
+        try {
+            cuts.release(holdId);
+        } catch (HoldfastException e) {
+            // The hold ends by itself.
+        }
+    }
+}

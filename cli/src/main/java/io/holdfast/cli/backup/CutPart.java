@@ -1,0 +1,96 @@
+package io.holdfast.cli.backup;
+
+import io.holdfast.client.BackupCut;
+import io.holdfast.client.QueueGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What only a backup with an {@link AtomicCut} has.
+ *
+ * @param time when the cut was complete, ISO 8601
+ * @param deletedTopics they are in the backup only for the dead letters of {@code deletedGroups}
+ * @param interest consumer groups that read a topic even without an offset in it
+ */
+record CutPart(
+        String time,
+        List<QueueParts> queues,
+        List<Unrelayed> unrelayed,
+        List<GroupOfTopic> interest,
+        List<GroupOfTopic> deletedGroups,
+        List<String> deletedTopics) {
+    /** The opaque state of a queue group in a partition, beyond its floor. */
+    record QueueParts(String topic, String group, int partition, List<byte[]> settled, List<byte[]> deadLetters) {}
+
+    /** @param ranges the first offset of each and the offset after it, in turn */
+    record Unrelayed(String topic, int partition, List<Long> ranges) {}
+
+    record GroupOfTopic(String topic, String group) {}
+
+    static CutPart of(BackupCut cut, String time) {
+        CutPart part = new CutPart(
+                time, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        cut.logs().forEach(part::addLog);
+        cut.queueGroups().forEach(part::addQueue);
+        Map<Long, String> names = SnapshotParts.names(cut);
+        cut.consumerGroups()
+                .forEach(offsets -> offsets.interest().stream()
+                        .flatMap(topicId -> Stream.ofNullable(names.get(topicId)))
+                        .forEach(topic -> part.interest.add(
+                                new GroupOfTopic(topic, offsets.group().name()))));
+        return part;
+    }
+
+    private void addLog(BackupCut.Log log) {
+        if (log.deleted()) {
+            deletedTopics.add(log.topic().name());
+            return;
+        }
+        for (int p = 0; p < log.partitions().size(); p++) {
+            List<Long> ranges = log.partitions().get(p).unrelayed();
+            if (!ranges.isEmpty()) {
+                unrelayed.add(new Unrelayed(log.topic().name(), p, ranges));
+            }
+        }
+    }
+
+    private void addQueue(BackupCut.Queue queue) {
+        QueueGroup group = queue.group();
+        if (queue.deleted()) {
+            deletedGroups.add(new GroupOfTopic(group.topic(), group.name()));
+        }
+        for (int p = 0; p < queue.positions().size(); p++) {
+            BackupCut.QueuePosition position = queue.positions().get(p);
+            if (!position.settled().isEmpty() || !position.deadLetters().isEmpty()) {
+                queues.add(new QueueParts(group.topic(), group.name(), p, position.settled(), position.deadLetters()));
+            }
+        }
+    }
+
+    /** An empty one if there is no backup, or it has none. */
+    static CutPart in(@Nullable Snapshot backup) {
+        CutPart part = backup == null ? null : backup.cut();
+        return part != null ? part : new CutPart("", List.of(), List.of(), List.of(), List.of(), List.of());
+    }
+
+    /** Whether the group is in the backup only for its dead letters. */
+    boolean isDeleted(Snapshot.QueueGroupPart group) {
+        return deletedGroups.contains(new GroupOfTopic(group.topic(), group.name()));
+    }
+
+    CutPart onlyOf(Set<String> topics) {
+        return new CutPart(
+                time,
+                queues.stream().filter(one -> topics.contains(one.topic())).toList(),
+                unrelayed.stream().filter(one -> topics.contains(one.topic())).toList(),
+                interest.stream().filter(one -> topics.contains(one.topic())).toList(),
+                deletedGroups.stream()
+                        .filter(one -> topics.contains(one.topic()))
+                        .toList(),
+                deletedTopics.stream().filter(topics::contains).toList());
+    }
+}

@@ -1,0 +1,90 @@
+package io.holdfast.cli.backup;
+
+import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
+import io.holdfast.client.BackupCuts;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Restores a {@link CutPart}. */
+final class CutRestore {
+    private final HoldfastClient client;
+    private final BackupCuts cuts;
+    private final RestoreChoice choice;
+    private final CutPart cut;
+    private final Map<CutPart.GroupOfTopic, List<CutPart.QueueParts>> queues;
+
+    CutRestore(HoldfastClient client, RestoreChoice choice) {
+        this.client = client;
+        this.cuts = client.backups().cuts();
+        this.choice = choice;
+        cut = CutPart.in(choice.positions());
+        queues = cut.queues().stream()
+                .collect(Collectors.groupingBy(parts -> new CutPart.GroupOfTopic(parts.topic(), parts.group())));
+    }
+
+    boolean isDeleted(QueueGroupPart group) {
+        return cut.isDeleted(group);
+    }
+
+    /** Call it when the group is at its floors, and still paused. */
+    void restoreSettled(QueueGroupPart group) {
+        for (CutPart.QueueParts parts :
+                queues.getOrDefault(new CutPart.GroupOfTopic(group.topic(), group.name()), List.of())) {
+            restore(parts, parts.settled());
+        }
+    }
+
+    private void restore(CutPart.QueueParts where, List<byte[]> parts) {
+        TopicPartition partition = TopicPartition.of(choice.newName(where.topic()), where.partition());
+        parts.forEach(part -> cuts.restoreQueuePart(partition, where.group(), part));
+    }
+
+    /**
+     * Restores what refers to other topics and groups, so only with the whole cluster. Otherwise a waiting letter is an unsettled record.
+     * Call it after all groups and bindings, and before the topics get their retention.
+     */
+    void restoreRest(GroupRestore groups) {
+        if (!choice.isWhole()) {
+            return;
+        }
+        for (CutPart.GroupOfTopic one : cut.interest()) {
+            groups.attempt(
+                    "the interest of consumer group " + one.group(),
+                    List.of(one.topic()),
+                    () -> cuts.restoreInterest(one.topic(), one.group()));
+        }
+        for (CutPart.Unrelayed one : cut.unrelayed()) {
+            groups.attemptIfComplete(
+                    "the records of topic " + one.topic() + " for bound queues",
+                    one.topic(),
+                    () -> cuts.restoreUnrelayed(TopicPartition.of(one.topic(), one.partition()), one.ranges()));
+        }
+        for (CutPart.QueueParts one : cut.queues()) {
+            if (!one.deadLetters().isEmpty()) {
+                groups.attemptIfComplete(
+                        "the waiting dead letters of queue group " + one.group(),
+                        one.topic(),
+                        () -> restore(one, one.deadLetters()));
+            }
+        }
+        for (CutPart.GroupOfTopic one : cut.deletedGroups()) {
+            groups.attemptIfComplete(
+                    "the deletion of queue group " + one.group(),
+                    one.topic(),
+                    () -> client.queueGroups().delete(one.topic(), one.group()));
+        }
+    }
+
+    /** Deletes the topics that were restored only for their dead letters. The cluster keeps them until the letters have left. */
+    void deleteTopics(GroupRestore groups) {
+        for (String topic : choice.isWhole() ? cut.deletedTopics() : List.<String>of()) {
+            groups.attemptIfComplete(
+                    "the deletion of topic " + topic,
+                    topic,
+                    () -> client.topics().delete(topic));
+        }
+    }
+}
