@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -41,6 +42,9 @@ public final class MqttChecker implements Checker {
     private final Map<Long, Long> lastAcknowledgedBeforeRead = new HashMap<>();
 
     private final SetMultimap<String, Message> receivedSinceRollback = HashMultimap.create();
+    /** Unanswered at a rollback, which forgets the packet ids of publishers. */
+    private final Set<Message> mayBeStoredTwice = new HashSet<>();
+
     private final List<String> ended = new ArrayList<>();
 
     private record Message(String name, long value) {
@@ -108,7 +112,7 @@ public final class MqttChecker implements Checker {
         boolean isNew = receivedSinceRollback.put(subscription, message);
         if (!published.contains(message)) {
             findings.add("unexpected", message + " by " + subscription);
-        } else if (!isNew && qos == EXACTLY_ONCE) {
+        } else if (!isNew && qos == EXACTLY_ONCE && !mayBeStoredTwice.contains(message)) {
             findings.add("duplicated", message + " by " + subscription);
         }
     }
@@ -131,6 +135,7 @@ public final class MqttChecker implements Checker {
     @Override
     public void rollBack(Rollback rollback) {
         receivedSinceRollback.clear();
+        mayBeStoredTwice.addAll(Sets.difference(published, acknowledged));
     }
 
     @Override

@@ -30,6 +30,7 @@ public final class QueueChecker implements Checker {
     private final Map<Long, Element> elements = new HashMap<>();
     private final Map<Long, Long> leaseInvoked = new HashMap<>();
     private boolean deadWereRead;
+    private boolean isRestored;
 
     /** A lease, and the time in which it is certainly live: from the response to its earliest possible end. */
     private static final class Lease {
@@ -59,7 +60,7 @@ public final class QueueChecker implements Checker {
         boolean perhapsEnded;
         boolean leftOver;
         boolean isAtRisk;
-        /** Whether it may have a dead letter from before a restore, and still be delivered. */
+        /** Whether it may have a dead letter from before the rollback, and get another one. */
         boolean mayHaveOldLetter;
 
         long endedAt = Long.MAX_VALUE;
@@ -204,9 +205,11 @@ public final class QueueChecker implements Checker {
     /** A value that may come again need not, if it was done. One that was rejected must come again or have its dead letter. */
     @Override
     public void rollBack(Rollback rollback) {
+        isRestored = rollback == Rollback.RESTORE;
         for (Element element : elements.values()) {
+            element.mayHaveOldLetter = element.wasLeased && element.done == 0;
             if (rollback.mayRepeat(element.isAtRisk)) {
-                element.mayHaveOldLetter = rollback == Rollback.RESTORE && element.done == 0;
+
                 element.perhapsEnded |= element.done > 0;
                 element.done = 0;
                 element.settledDead = false;
@@ -225,7 +228,7 @@ public final class QueueChecker implements Checker {
                         "duplicated",
                         "value " + value + " is done " + element.done + " and dead " + element.dead + " times");
             }
-            if (element.done > 0 && newLetters > 0) {
+            if (element.done > 0 && (isRestored ? newLetters : element.dead) > 0) {
                 findings.add("done-and-dead", "value " + value + " is done, and dead all the same");
             }
             boolean cameOut = element.done > 0 || element.dead > 0 || element.wasLeased || element.leftOver;

@@ -1,8 +1,6 @@
 package io.holdfast.chaos.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -46,8 +44,6 @@ public final class TransactionChecker implements Checker {
 
     /** The values of the transactions that the rollback may have undone. */
     private final Set<Long> atRisk = new HashSet<>();
-
-    private boolean isRestored;
 
     private record Reader(long process, long key) {}
 
@@ -141,7 +137,7 @@ public final class TransactionChecker implements Checker {
                 .forEach(commit -> atRisk.addAll(commit.values));
         offsets.forEach(this::checkComplete);
         if (rollback == Rollback.RESTORE) {
-            isRestored = true;
+
             offsets.clear();
             forgetReads(atRisk);
         }
@@ -196,11 +192,9 @@ public final class TransactionChecker implements Checker {
     }
 
     private void checkCopies(String by, List<Long> values) {
-        Multiset<Long> copied = HashMultiset.create();
-        int copiesMax = isRestored ? 2 : 1;
+        Set<Long> copied = new HashSet<>();
         for (long value : values) {
-            copied.add(value);
-            if (copied.count(value) > copiesMax) {
+            if (!copied.add(value)) {
                 findings.add("duplicate-copy", "value " + value + " by " + by);
             } else if (!read.contains(value)) {
                 findings.add("phantom-copy", "value " + value + " by " + by);

@@ -5,9 +5,12 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.google.common.net.HostAndPort;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalGateway;
+import io.holdfast.node.health.Readiness;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -218,8 +221,17 @@ public final class ContainerEnvironment implements Environment {
 
     @Override
     public void awaitReady(int node, Duration patience) throws IOException {
+        await(node, false, patience);
+    }
+
+    @Override
+    public void awaitServing(int node, Duration patience) throws IOException {
+        await(node, true, patience);
+    }
+
+    private void await(int node, boolean mayLag, Duration patience) throws IOException {
         long deadline = System.nanoTime() + patience.toNanos();
-        while (!isReady(node)) {
+        while (!isReady(node, mayLag)) {
             if (!isRunning(node) || System.nanoTime() > deadline) {
                 throw new IOException("node " + node + " is not ready; its log is " + logFile(node));
             }
@@ -227,13 +239,20 @@ public final class ContainerEnvironment implements Environment {
         }
     }
 
-    private boolean isReady(int node) {
+    private boolean isReady(int node, boolean mayLag) {
         try {
             HttpURLConnection http = (HttpURLConnection)
                     URI.create(httpUrl(node) + "/health/ready").toURL().openConnection();
             http.setConnectTimeout(HTTP_TIMEOUT_MS);
             http.setReadTimeout(HTTP_TIMEOUT_MS);
-            return http.getResponseCode() == HttpURLConnection.HTTP_OK;
+            if (http.getResponseCode() == HttpURLConnection.HTTP_OK) {
+                return true;
+            }
+            try (InputStream why = http.getErrorStream()) {
+                return mayLag
+                        && why != null
+                        && new String(why.readAllBytes(), StandardCharsets.UTF_8).startsWith(Readiness.CATCHING_UP);
+            }
         } catch (IOException e) {
             return false;
         }

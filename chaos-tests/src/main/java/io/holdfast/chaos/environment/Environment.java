@@ -98,6 +98,9 @@ public interface Environment extends AutoCloseable {
 
     void awaitReady(int node, Duration patience) throws IOException;
 
+    /** Like {@link #awaitReady}, but the node need not have caught up, or have found a majority. */
+    void awaitServing(int node, Duration patience) throws IOException;
+
     void kill(int node) throws IOException;
 
     /** Stops a node with SIGTERM, and waits until its process ends. */

@@ -196,6 +196,11 @@ public final class ProcessEnvironment implements Environment {
     }
 
     @Override
+    public void awaitServing(int node, Duration patience) throws IOException {
+        cluster.node(node).awaitServing(patience);
+    }
+
+    @Override
     public void kill(int node) throws IOException {
         cluster.node(node).kill();
         if (isRunning(node)) {

@@ -92,8 +92,10 @@ public final class History implements AutoCloseable {
 
     /** Call it when the lost state gives no more answers, and the earlier state gives none yet. */
     public synchronized void rollBack(Rollback rollback) {
+        if (expectsRollback) {
+            waitingAtRollback.addAll(waiting);
+        }
         expectsRollback = false;
-        waitingAtRollback.addAll(waiting);
         fault(Rollback.FAULT, rollback);
     }
 

@@ -7,7 +7,7 @@ package io.holdfast.chaos.history;
 public enum Rollback {
     /** A backup is restored. Settled records may be delivered again, and new records get the offsets of the lost ones. */
     RESTORE,
-    /** The system continues from replicas that were behind. */
+    /** The system continues from replicas that may be behind. */
     RECOVERY;
 
     /** The {@code f} of its event. */

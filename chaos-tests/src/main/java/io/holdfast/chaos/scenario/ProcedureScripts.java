@@ -18,6 +18,7 @@ final class ProcedureScripts {
             operator.run("backup", "create", operator.backupFolder());
         } while (run.goesOn());
         run.forAllWorkloads(Workload::awaitEnough);
+        keepBacklog(run);
         expectRollback(run);
         operator.run("backup", "create", operator.backupFolder());
         run.forAllWorkloads(Workload::stop);
@@ -26,13 +27,16 @@ final class ProcedureScripts {
         }
         operator.run("backup", "verify", operator.backupFolder());
         run.forAllWorkloads(workload -> workload.rollBack(Rollback.RESTORE));
-        run.startAll(run.nodes());
+        run.startAndAwaitReady(run.nodes());
         operator.run("backup", "restore", operator.backupFolder());
     }
 
-    private static void expectRollback(Run run) throws InterruptedException {
+    private static void keepBacklog(Run run) throws InterruptedException {
         run.forAllWorkloads(Workload::keepBacklog);
         run.calm(4, 6);
+    }
+
+    private static void expectRollback(Run run) {
         run.forAllWorkloads(workload -> workload.history().expectRollback());
     }
 
@@ -41,7 +45,7 @@ final class ProcedureScripts {
         do {
             for (int node : run.shuffled()) {
                 run.loseDisk(node);
-                run.start(node);
+                run.startAndAwaitReady(List.of(node));
             }
         } while (run.goesOn());
         run.checkOneCluster();
@@ -55,7 +59,8 @@ final class ProcedureScripts {
         int returning = nodes.get(2);
         run.kill(destroyed);
         run.awaitProgress(Scenarios.PROGRESS);
-        run.calm(3, 5);
+
+        keepBacklog(run);
         if (lags) {
             expectRollback(run);
             run.stop(survivor); // after a kill, it could have entries that the others replace
@@ -66,16 +71,14 @@ final class ProcedureScripts {
         run.loseDisk(destroyed);
         run.stop(survivor);
         run.calm(OUTAGE_SECONDS, OUTAGE_SECONDS);
-        if (lags) {
-            run.forAllWorkloads(workload -> workload.rollBack(Rollback.RECOVERY));
-        }
+        run.forAllWorkloads(workload -> workload.rollBack(Rollback.RECOVERY));
         recover(run, survivor, destroyed + "," + returning);
         run.awaitProgress(Scenarios.PROGRESS);
 
         run.startSoon(returning);
         run.awaitExit(returning);
         run.loseDisk(returning);
-        run.startAll(nodes);
+        run.startAndAwaitReady(nodes);
         run.checkOneCluster();
         run.checkUndamaged();
     }

@@ -196,25 +196,33 @@ public final class Run {
         down.add(node);
     }
 
-    /** Starts a node if it is down, and waits until it is ready. */
+    /** Starts a node if it is down, and waits until it serves. */
     public void start(int node) throws IOException {
         startAll(List.of(node));
     }
 
-    /** Starts nodes at the same time, and waits until they are ready. */
+    /** Starts nodes at the same time, and waits until they serve. */
     public void startAll(Collection<Integer> several) throws IOException {
         for (int node : several) {
             startIfDown(node);
         }
         for (int node : several) {
-            environment.awaitReady(node, READY_PATIENCE);
+            environment.awaitServing(node, READY_PATIENCE);
             down.remove(node);
             toldToFail.remove(node);
             log.end(node, "down", "start");
         }
     }
 
-    /** Starts a node without waiting until it is ready. */
+    /** Starts nodes at the same time, and waits until they are ready. */
+    void startAndAwaitReady(List<Integer> several) throws IOException {
+        startAll(several);
+        for (int node : several) {
+            environment.awaitReady(node, READY_PATIENCE);
+        }
+    }
+
+    /** Starts a node without waiting until it serves. */
     public void startSoon(int node) throws IOException {
         environment.start(node);
         down.remove(node);

@@ -158,8 +158,8 @@ class RollbackTest {
         told.done(3, "txn-copies", list(1));
         assertFinds(new TransactionChecker());
 
-        told.done(3, "txn-copies", list(2));
-        assertFinds(new TransactionChecker(), "phantom-copy");
+        told.done(3, "txn-copies", list(1, 2));
+        assertFinds(new TransactionChecker(), "duplicate-copy", "phantom-copy");
     }
 
     @Test
@@ -255,6 +255,7 @@ class RollbackTest {
         told.done(0, "mqtt-publish", list("a", 1)).done(0, "mqtt-receive", first);
         told.atRisk().done(0, "mqtt-publish", list("a", 2)).rollBack(RECOVERY);
 
+        told.done(0, "mqtt-receive", list("other", "a", 2, 2)).done(0, "mqtt-receive", list("other", "a", 2, 2));
         told.done(0, "mqtt-receive", first).done(0, "mqtt-end", list("exact"));
         assertFinds(new MqttChecker());
 
