@@ -35,7 +35,7 @@ public final class Progress {
     }
 
     /** Removes the line from a terminal, to make room for other output. */
-    synchronized void clear() {
+    public synchronized void clear() {
         if (terminal) {
             Output.errorText("\r" + " ".repeat(width) + "\r");
             width = 0;

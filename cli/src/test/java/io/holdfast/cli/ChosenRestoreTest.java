@@ -8,10 +8,14 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionSettings;
 import io.holdfast.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,12 +64,14 @@ class ChosenRestoreTest {
 
     @Test
     void shouldGoBackBeforeTrimsDeletionsAndChangesOfSettings() {
-        List.of("trimmed", "deleted", "replaced").forEach(name -> create(name, "a", "b"));
+        List.of("trimmed", "deleted", "replaced", "gone").forEach(name -> create(name, "a", "b"));
         send(record("trimmed", "later").withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
         backup("create");
         write("trimmed", "lost", "c");
+        client.topics().delete("gone");
         Instant at = moment();
         write("trimmed", "too late");
+        create("future");
         client.topics().trim(TopicPartition.of("trimmed", 0), 3);
         client.topics().update("trimmed", config -> config.partitions(2).retainFor(Duration.ofHours(1)));
         List.of("deleted", "replaced").forEach(client.topics()::delete);
@@ -79,8 +85,49 @@ class ChosenRestoreTest {
         assertThat(client.topics().get("trimmed").config())
                 .isEqualTo(client.topics().get("deleted").config());
         assertThat(client.schedules().list("trimmed", "", 10).records()).hasSize(1);
+        assertThat(client.topics().list()).map(Topic::name).containsExactly("deleted", "replaced", "trimmed");
         assertThat(values("deleted")).containsExactly("a", "b");
         assertThat(values("replaced")).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldRestoreEachTransactionWholeOrNotAtAll() {
+        List.of("t", "u").forEach(name -> create(name));
+        Instant at;
+        try (Producer producer = client.newTransactionalProducer(
+                new TransactionSettings("p", Duration.ofMinutes(10)), ProducerSettings.DEFAULT)) {
+            Transaction aroundBackup = producer.beginTransaction();
+            aroundBackup.send(record("t", "1")).join();
+            backup("create");
+            aroundBackup.send(record("u", "1")).join();
+            aroundBackup.commit();
+            Transaction aroundTime = producer.beginTransaction();
+            aroundTime.send(record("t", "2")).join();
+            write("t", "plain");
+            at = moment();
+            aroundTime.send(record("u", "2")).join();
+            aroundTime.commit();
+        }
+        backup("create");
+        clear();
+
+        assertThat(backup("restore", "--at=" + at).err()).contains("left out the transactions of 1 producers");
+        backup("restore", "--at=" + at, "--split-transactions", "--topic=t=t2", "--topic=u=u2");
+
+        assertThat(values("t")).containsExactly("1", "plain");
+        assertThat(values("u")).containsExactly("1");
+        assertThat(values("t2")).containsExactly("1", "2", "plain");
+    }
+
+    @Test
+    void shouldNotCountALongGapAfterARestore() {
+        new StoredRestore(client).write();
+        backup("create");
+        clear();
+
+        backup("restore");
+
+        new StoredRestore(client).assertKept();
     }
 
     @Test

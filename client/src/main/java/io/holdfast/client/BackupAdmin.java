@@ -161,9 +161,10 @@ public final class BackupAdmin {
      * Appends batches, each at its own offset and with its own append time.
      *
      * @param from where the partition ends, or where it starts if it never had a record
-     * @param batches 1 to 8,192, in order. Several may have 4 MiB together. At most 65,535 offsets are left out before each
+     * @param batches at least one, in order. At most 65,535 offsets are left out before each
      * @return offset after the last record
-     * @throws HoldfastException EXPECTED_OFFSET_MISMATCH if the partition ends at another offset; INVALID_REQUEST below feature level 3
+     * @throws HoldfastException EXPECTED_OFFSET_MISMATCH if the partition ends at another offset; RECORD_TOO_LARGE if several batches,
+     *     with 64 bytes more for each, exceed the node's limit for a batch; INVALID_REQUEST below feature level 3
      */
     public long restore(TopicPartition partition, long from, List<RestoredBatch> batches) {
         RestoreBatchesRequest.Builder request = RestoreBatchesRequest.newBuilder()

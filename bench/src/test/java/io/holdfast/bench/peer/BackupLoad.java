@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  */
 public final class BackupLoad {
     private static final int CALL_BYTES = 1 << 20;
-    private static final int CALL_BATCHES = 8192;
+    private static final int CALL_BATCHES = 4096;
 
     private BackupLoad() {}
 

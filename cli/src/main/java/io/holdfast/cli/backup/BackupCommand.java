@@ -182,10 +182,15 @@ public final class BackupCommand implements Runnable {
                             description =
                                     "Restore the state at this time, such as 2026-01-31T12:00:00Z: the records up to"
                                             + " then, and the group positions, sessions and retained messages of the last"
-                                            + " backup before. A transaction that was open then can be partial. Default:"
+                                            + " backup before. Default:"
                                             + " the state of the last backup.")
                     @Nullable
                     Instant at,
+            @Option(
+                            names = "--split-transactions",
+                            description =
+                                    "With --at, also restore the records that open transactions had written by then.")
+                    boolean splitsTransactions,
             @Option(
                             names = "--backup",
                             paramLabel = "TIME",
@@ -228,7 +233,8 @@ public final class BackupCommand implements Runnable {
                     ? PointInTime.choose(
                             backups,
                             at,
-                            name -> only == null || only.stream().anyMatch(one -> (one + "=").startsWith(name + "=")))
+                            name -> only == null || only.stream().anyMatch(one -> (one + "=").startsWith(name + "=")),
+                            splitsTransactions)
                     : RestoreChoice.of(backups.read(chosen == null ? ids.get(ids.size() - 1) : backups.find(chosen)));
             if (whole.records().partial() && !partial) {
                 throw new ConfigException(

@@ -96,6 +96,8 @@ final class BackupRun {
                     LockSupport.parkNanos(cuts * CUT_AGAIN.toNanos());
                 }
             }
+        } finally {
+            copier.clearProgress();
         }
     }
 
@@ -178,6 +180,7 @@ final class BackupRun {
                 .filter(topic -> olderTopics.contains(topic.topicId()))
                 .map(TopicPart::name)
                 .collect(Collectors.toSet());
+        CutPart finished = source.finish(cut);
         return new Snapshot(
                 time,
                 List.copyOf(topics.values()),
@@ -192,7 +195,8 @@ final class BackupRun {
                 sessions,
                 retained,
                 partial,
-                source.finish(cut));
+                finished,
+                finished == null ? null : TopicTimes.read(client, earlier, Instant.parse(finished.time())));
     }
 
     static String now() {

@@ -28,6 +28,7 @@ final class BatchCopier {
     private final BackupFolder folder;
     private final BackupStore.Hold hold;
     private final long fileBytesMax;
+    private final RecordProgress progress = new RecordProgress("copying", 0);
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     /** Where the shared files of each partition end. */
@@ -52,6 +53,11 @@ final class BatchCopier {
     /** Number of records copied so far. */
     long records() {
         return records.get();
+    }
+
+    /** Makes room for other output. */
+    void clearProgress() {
+        progress.clear();
     }
 
     /** Size of the files written so far. */
@@ -132,8 +138,7 @@ final class BatchCopier {
         bytes.addAndGet(writer.size());
     }
 
-    private static long copySome(
-            BatchSource source, TopicPartition partition, long from, long end, BatchFile.Writer writer)
+    private long copySome(BatchSource source, TopicPartition partition, long from, long end, BatchFile.Writer writer)
             throws IOException {
         StoredBatches read;
         try {
@@ -155,6 +160,7 @@ final class BatchCopier {
             if (next < end) {
                 Frame frame = whole.between(next, end);
                 writer.add(frame);
+                progress.add(frame.recordCount(), frame.batch().remaining());
                 next += frame.records();
             }
         }

@@ -189,7 +189,7 @@ record BatchFile(BackupStore store, String name, long first, long end) {
     // ---- reading
 
     /** Reads the whole file and checks it. */
-    void check(Progress progress) throws IOException {
+    void check(RecordProgress progress) throws IOException {
         try (Reader reader = open()) {
             for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
                 progress.add(frame.recordCount(), frame.batch.remaining());

@@ -1,12 +1,14 @@
 package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.BatchFile.Frame;
+import io.holdfast.cli.backup.RestoreChoice.Source;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,23 +16,25 @@ import org.jspecify.annotations.Nullable;
  * there. Offsets without records are left out. For one thread.
  */
 final class PartitionBatches implements Closeable {
-    private final List<Source> sources = new ArrayList<>();
+    private final List<Cursor> cursors = new ArrayList<>();
     private long next;
 
     /** @param backups the same topic in one or more backups, oldest first */
-    PartitionBatches(BackupFolder folder, List<TopicPart> backups, int partition, long from, long until)
+    PartitionBatches(BackupFolder folder, List<Source> backups, int partition, long from, long until)
             throws IOException {
         next = from;
         long sharedEnd = from;
-        for (TopicPart topic : backups) {
+        for (Source source : backups) {
+            TopicPart topic = source.topic();
             if (partition < topic.partitions().size()) {
                 Range range = topic.partitions().get(partition);
                 long start = Math.max(sharedEnd, range.start());
                 long end = Math.min(until, range.end());
                 if (start < end) {
-                    sources.add(new Source(new BackupReader(folder, topic, partition, start), start, end));
+                    cursors.add(new Cursor(
+                            new BackupReader(folder, topic, partition, start), source.isLeftOut(), start, end));
                 }
-                sharedEnd = Math.max(from, range.end());
+                sharedEnd = Math.max(from, range.sharedEnd()); // a later backup has the transactions that were open
             }
         }
     }
@@ -39,8 +43,8 @@ final class PartitionBatches implements Closeable {
     @Nullable
     Frame next() throws IOException {
         Frame first = null;
-        for (Source source : sources) {
-            Frame head = source.peek(next);
+        for (Cursor cursor : cursors) {
+            Frame head = cursor.peek(next);
             if (head != null && (first == null || head.firstOffset() < first.firstOffset())) {
                 first = head;
             }
@@ -53,18 +57,20 @@ final class PartitionBatches implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (Source source : sources) {
-            source.reader.close();
+        for (Cursor cursor : cursors) {
+            cursor.reader.close();
         }
     }
 
-    private static final class Source {
+    private static final class Cursor {
         private final BackupReader reader;
+        private final Predicate<Frame> isLeftOut;
         private final long start;
         private final long end;
         private @Nullable Frame head = Frame.gap(0, 0);
 
-        Source(BackupReader reader, long start, long end) {
+        Cursor(BackupReader reader, Predicate<Frame> isLeftOut, long start, long end) {
+            this.isLeftOut = isLeftOut;
             this.reader = reader;
             this.start = start;
             this.end = end;
@@ -77,7 +83,7 @@ final class PartitionBatches implements Closeable {
             while (head != null && Math.max(from, head.firstOffset()) < end) {
                 if (head.end() > from) {
                     head = head.between(from, end);
-                    if (!head.isGap()) {
+                    if (!head.isGap() && !isLeftOut.test(head)) {
                         return head;
                     }
                 }

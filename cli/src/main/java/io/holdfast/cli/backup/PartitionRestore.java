@@ -29,22 +29,28 @@ import org.jspecify.annotations.Nullable;
  * restore can be interrupted anywhere. It reads the batches of the next call while one call is under way. For one thread.
  */
 final class PartitionRestore {
-    private static final int CALL_BYTES = 1800 << 10;
-    private static final int CALL_BATCHES = 8192;
+    private static final int CALL_BYTES = 2000 << 10;
+    /** Each batch counts so much more in a call. */
+    private static final int HEADER_BYTES = 64;
+    /** An older node does not count headers. Each Raft entry has room for so many. */
+    private static final int ADJACENT_MAX = 1000;
+
     private static final int CALL_GAP_MAX = 65_535;
     /** Nodes refuse an append time that is twice as far in the future. */
     private static final long CLOCKS_APART_MS = 30_000;
 
     private final HoldfastClient client;
     private final BackupFolder folder;
-    private final List<TopicPart> sources;
+    private final List<RestoreChoice.Source> sources;
     private final Range range;
     private final TopicPartition partition;
-    private final Progress progress;
+    private final RecordProgress progress;
     /** Where the partition ends. Only the call under way uses this field and the next. */
     private long end;
 
     private boolean placesBatches = true;
+    /** Lower once the cluster has refused a call for its size. */
+    private volatile long callBytes = CALL_BYTES;
 
     PartitionRestore(
             HoldfastClient client,
@@ -52,7 +58,7 @@ final class PartitionRestore {
             RestoreChoice choice,
             TopicPart topic,
             int partition,
-            Progress progress) {
+            RecordProgress progress) {
         this.client = client;
         this.folder = folder;
         this.sources = choice.sourcesOf(topic);
@@ -137,7 +143,7 @@ final class PartitionRestore {
                 long bytes = 0;
                 while (frame != null && (call.isEmpty() || fits(frame, call, bytes))) {
                     call.add(frame);
-                    bytes += frame.batch().remaining();
+                    bytes += size(frame);
                     frame = batches.next();
                 }
                 Parallel.await(underWay);
@@ -149,61 +155,66 @@ final class PartitionRestore {
         }
     }
 
-    private static boolean fits(Frame frame, List<Frame> call, long bytes) {
-        return call.size() < CALL_BATCHES
-                && bytes + frame.batch().remaining() <= CALL_BYTES
+    private boolean fits(Frame frame, List<Frame> call, long bytes) {
+        return bytes + size(frame) <= callBytes
                 && frame.firstOffset() - call.get(call.size() - 1).end() <= CALL_GAP_MAX;
     }
 
+    private static long size(Frame frame) {
+        return frame.batch().remaining() + HEADER_BYTES;
+    }
+
+    /** Learns the cluster's feature level and limit from its refusals, because the user may not be permitted to ask for them. */
     private void send(List<Frame> frames) {
-        if (placesBatches) {
-            if (frames.get(0).firstOffset() - end > CALL_GAP_MAX) {
-                skipTo(frames.get(0).firstOffset());
+        try {
+            if (placesBatches) {
+                sendPlaced(frames);
+            } else {
+                sendByTime(frames);
             }
-            List<RestoredBatch> batches = frames.stream()
-                    .map(frame -> new RestoredBatch(frame.firstOffset(), appendMs(frame), frame.batch()))
-                    .toList();
-            try {
-                end = client.backups().restore(partition, end, batches);
-                count(frames);
-                return;
-            } catch (HoldfastException e) {
-                if (e.reason() != ErrorReason.INVALID_REQUEST) {
-                    throw e;
-                }
-                placesBatches = false; // the cluster is below feature level 3
-            }
-        }
-        for (int from = 0, to = 1; from < frames.size(); to++) {
-            Frame last = frames.get(to - 1);
-            if (to == frames.size()
-                    || frames.get(to).firstOffset() != last.end()
-                    || frames.get(to).appendMs() != last.appendMs()) {
-                sendAdjacent(frames.subList(from, to));
-                from = to;
+        } catch (HoldfastException e) {
+            boolean isInvalid = e.reason() == ErrorReason.INVALID_REQUEST;
+            List<Frame> left =
+                    frames.stream().filter(frame -> frame.end() > end).toList();
+            if (isInvalid && placesBatches) {
+                placesBatches = false;
+                send(left);
+            } else if ((isInvalid || e.reason() == ErrorReason.RECORD_TOO_LARGE) && left.size() > 1) {
+                callBytes = Math.min(
+                        callBytes,
+                        left.stream().mapToLong(PartitionRestore::size).sum() / 2);
+                Lists.partition(left, (left.size() + 1) / 2).forEach(this::send);
+            } else {
+                throw e;
             }
         }
     }
 
-    /** Sends batches that have one append time and no gaps between them. */
-    private void sendAdjacent(List<Frame> frames) {
-        skipTo(frames.get(0).firstOffset());
-        int offsets = frames.stream().mapToInt(Frame::records).sum();
-        try {
-            end = client.backups()
-                    .restore(
-                            partition,
-                            end,
-                            appendMs(frames.get(0)),
-                            frames.stream().map(Frame::batch).toList(),
-                            offsets);
-            count(frames);
-        } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.INVALID_REQUEST || frames.size() == 1) {
-                throw e;
+    private void sendPlaced(List<Frame> frames) {
+        if (frames.get(0).firstOffset() - end > CALL_GAP_MAX) {
+            skipTo(frames.get(0).firstOffset());
+        }
+        List<RestoredBatch> batches = frames.stream()
+                .map(frame -> new RestoredBatch(frame.firstOffset(), appendMs(frame), frame.batch()))
+                .toList();
+        end = client.backups().restore(partition, end, batches);
+        count(frames);
+    }
+
+    /** Below feature level 3, the batches of a call have one append time and no gaps between them. */
+    private void sendByTime(List<Frame> frames) {
+        for (int from = 0, to = 1; from < frames.size(); to++) {
+            Frame last = frames.get(to - 1);
+            if (to == Math.min(frames.size(), from + ADJACENT_MAX)
+                    || frames.get(to).firstOffset() != last.end()
+                    || frames.get(to).appendMs() != last.appendMs()) {
+                List<Frame> adjacent = frames.subList(from, to);
+                List<ByteBuffer> batches = adjacent.stream().map(Frame::batch).toList();
+                skipTo(adjacent.get(0).firstOffset());
+                end = client.backups().restore(partition, end, appendMs(last), batches, (int) (last.end() - end));
+                count(adjacent);
+                from = to;
             }
-            // Together they exceed the node's limit for a batch.
-            Lists.partition(frames, (frames.size() + 1) / 2).forEach(this::sendAdjacent);
         }
     }
 

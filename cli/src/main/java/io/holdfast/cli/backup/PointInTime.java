@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.BatchFile.Frame;
+import io.holdfast.cli.backup.RestoreChoice.Source;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.backup.Snapshot.Range;
@@ -40,7 +41,8 @@ final class PointInTime {
     private final Snapshot earlier;
     private final Snapshot later;
     private final Instant at;
-    private final Progress progress = new Progress("searching for the time", 0);
+    private final SpanningTransactions spanning = new SpanningTransactions();
+    private final RecordProgress progress = new RecordProgress("searching for the time", 0);
     /** The topics of the earlier backup that existed at the time, by name. */
     private final Map<String, TopicPart> kept = new LinkedHashMap<>();
     /** The topics that only the later backup has, by name. */
@@ -57,26 +59,45 @@ final class PointInTime {
      * Says on standard error which records no backup has.
      *
      * @param isWanted by name. The records of other topics are not read
+     * @param splitsTransactions whether to restore the records that open transactions had written by then
      */
-    static RestoreChoice choose(BackupFolder folder, Instant at, Predicate<String> isWanted) throws IOException {
+    static RestoreChoice choose(BackupFolder folder, Instant at, Predicate<String> isWanted, boolean splitsTransactions)
+            throws IOException {
         Snapshot later = null;
         for (String id : Lists.reverse(folder.ids())) {
             Snapshot one = folder.read(id);
             if (one.instant().equals(at)) {
                 return RestoreChoice.of(one);
             }
-            if (one.instant().isBefore(at)) {
+            if (!one.completed().isAfter(at)) {
                 if (later == null) {
                     throw new ConfigException("name a time before " + one.time() + ", the time of the last backup");
                 }
-                Snapshot state = new PointInTime(folder, one, later, at).state(isWanted);
-                return RestoreChoice.of(state, state, List.of(one, later));
+                return new PointInTime(folder, one, later, at).choice(isWanted, splitsTransactions, true);
             }
             later = one;
         }
         Snapshot first = Objects.requireNonNull(later, "there are no backups");
+        return new PointInTime(folder, withoutTopics(first), first, at).choice(isWanted, splitsTransactions, false);
+    }
+
+    private RestoreChoice choice(Predicate<String> isWanted, boolean splitsTransactions, boolean hasPositions)
+            throws IOException {
+        chooseTopics(isWanted);
+        if (!splitsTransactions && spanning.producers() > 0) {
+            Output.error(
+                    "left out the transactions of " + spanning.producers()
+                            + " producers that were open at that time. For an older client of Kafka,"
+                            + " these are all its transactions since the backup before. To restore their records too, add --split-transactions");
+        }
+        Snapshot state = state();
+        Predicate<Frame> isLeftOut = frame -> !splitsTransactions && spanning.includes(frame);
         return RestoreChoice.of(
-                new PointInTime(folder, withoutTopics(first), first, at).state(isWanted), null, List.of(first));
+                state,
+                hasPositions ? state : null,
+                Stream.concat(
+                        earlier.topics().stream().map(Source::new),
+                        later.topics().stream().map(topic -> new Source(topic, isLeftOut))));
     }
 
     /** Stands for the earlier backup if there is none. */
@@ -93,11 +114,11 @@ final class PointInTime {
                 null,
                 null,
                 first.partial(),
+                null,
                 null);
     }
 
-    private Snapshot state(Predicate<String> isWanted) throws IOException {
-        chooseTopics(isWanted);
+    private Snapshot state() {
         List<QueueGroupPart> groups = new ArrayList<>();
         earlier.queueGroups().stream()
                 .filter(group -> kept.containsKey(group.topic()))
@@ -128,20 +149,25 @@ final class PointInTime {
                 earlier.sessions(),
                 earlier.retained(),
                 earlier.partial() || later.partial(),
-                CutPart.in(earlier).onlyOf(kept.keySet()));
+                CutPart.in(earlier).onlyOf(kept.keySet()),
+                null);
     }
 
     private void chooseTopics(Predicate<String> isWanted) throws IOException {
         Map<Long, TopicPart> ofEarlier = Maps.uniqueIndex(earlier.topics(), TopicPart::topicId);
         Map<Long, TopicPart> ofLater = Maps.uniqueIndex(later.topics(), TopicPart::topicId);
-        Set<String> earlierNames =
-                earlier.topics().stream().map(TopicPart::name).collect(Collectors.toSet());
+        TopicTimes times = TopicTimes.in(later);
+        Set<String> earlierNames = earlier.topics().stream()
+                .map(TopicPart::name)
+                .filter(name -> !times.isDeletedBefore(name, at))
+                .collect(Collectors.toSet());
         for (TopicPart topic : later.topics()) {
             if (!ofEarlier.containsKey(topic.topicId())
                     && isWanted.test(topic.name())
                     && !CutPart.in(later).deletedTopics().contains(topic.name())) {
                 TopicPart then = with(topic, topic.settings(), ranges(List.of(), topic));
-                if (then.records() > 0 || !earlierNames.contains(topic.name())) {
+                if (then.records() > 0
+                        || !(earlierNames.contains(topic.name()) || times.isCreatedAfter(topic.name(), at))) {
                     added.put(topic.name(), then);
                 }
             }
@@ -149,7 +175,7 @@ final class PointInTime {
         for (TopicPart topic : earlier.topics()) {
             String name = topic.name();
             TopicPart after = ofLater.get(topic.topicId());
-            if (added.containsKey(name)) {
+            if (added.containsKey(name) || (after == null && times.isDeletedBefore(name, at))) {
                 continue;
             }
             kept.put(name, after != null && isWanted.test(name) ? continued(topic, after) : topic);
@@ -185,20 +211,26 @@ final class PointInTime {
                 Output.error("no backup has the offsets " + known.end() + " to " + (start - 1) + " of " + after.name()
                         + "/" + p + ": they were written and deleted between two backups");
             }
-            ranges.add(new Range(known.start(), endAtTime(after, p, known.end())));
+            ranges.add(new Range(known.start(), endAtTime(after, p, known)));
         }
         return ranges;
     }
 
-    private long endAtTime(TopicPart topic, int partition, long from) throws IOException {
-        long end = from;
-        try (PartitionBatches batches = new PartitionBatches(folder, List.of(topic), partition, from, Long.MAX_VALUE)) {
-            for (Frame frame = batches.next();
-                    frame != null && frame.appendMs() <= at.toEpochMilli();
-                    frame = batches.next()) {
-                end = frame.end();
+    /** Also reads the records after the time, because they tell which transactions were open. */
+    private long endAtTime(TopicPart topic, int partition, Range known) throws IOException {
+        long end = known.end();
+        try (PartitionBatches batches = new PartitionBatches(
+                folder, List.of(new Source(topic)), partition, known.sharedEnd(), Long.MAX_VALUE)) {
+            for (Frame frame = batches.next(); frame != null; frame = batches.next()) {
+                boolean isBefore = frame.appendMs() <= at.toEpochMilli();
+                if (isBefore) {
+                    end = Math.max(end, frame.end());
+                }
+                spanning.add(frame, isBefore);
                 progress.add(frame.recordCount(), frame.batch().remaining());
             }
+        } finally {
+            progress.clear();
         }
         return end;
     }

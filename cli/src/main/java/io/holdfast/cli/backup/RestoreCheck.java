@@ -51,7 +51,7 @@ final class RestoreCheck {
         for (TopicPart topic : choice.parts()) {
             attempt(where, () -> TopicRestore.saved(topic));
             attempt(where, () -> folder.readScheduled(backup, topic.name()));
-            choice.sourcesOf(topic).forEach(source -> findFiles(where, source));
+            choice.sourcesOf(topic).forEach(source -> findFiles(where, source.topic()));
         }
     }
 
@@ -70,10 +70,11 @@ final class RestoreCheck {
 
     /** Reads the files of records of all that was planned. Returns their number of records. */
     long readRecords() {
-        Progress progress = new Progress(
+        RecordProgress progress = new RecordProgress(
                 "verifying",
                 files.stream().mapToLong(file -> file.end() - file.first()).sum());
         files.forEach(file -> attempt("", () -> file.check(progress)));
+        progress.clear();
         return progress.records();
     }
 

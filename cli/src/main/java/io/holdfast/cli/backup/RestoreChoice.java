@@ -1,12 +1,15 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.node.config.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,22 +25,27 @@ import org.jspecify.annotations.Nullable;
 record RestoreChoice(
         Snapshot records,
         @Nullable Snapshot positions,
-        Map<Long, List<TopicPart>> sources,
+        Map<Long, List<Source>> sources,
         Map<String, String> topics,
         boolean isWhole,
         @Nullable Integer replicas) {
-    /** All of one backup. */
-    static RestoreChoice of(Snapshot backup) {
-        return of(backup, backup, List.of(backup));
+    /** The records of a topic in one backup. */
+    record Source(TopicPart topic, Predicate<Frame> isLeftOut) {
+        Source(TopicPart topic) {
+            this(topic, frame -> false);
+        }
     }
 
-    /** All of a state whose records are in these backups, oldest first. */
-    static RestoreChoice of(Snapshot state, @Nullable Snapshot positions, List<Snapshot> backups) {
+    /** All of one backup. */
+    static RestoreChoice of(Snapshot backup) {
+        return of(backup, backup, backup.topics().stream().map(Source::new));
+    }
+
+    /** @param records oldest first */
+    static RestoreChoice of(Snapshot state, @Nullable Snapshot positions, Stream<Source> records) {
         Map<String, String> names = new LinkedHashMap<>();
         state.topics().forEach(topic -> names.put(topic.name(), topic.name()));
-        Map<Long, List<TopicPart>> sources = backups.stream()
-                .flatMap(backup -> backup.topics().stream())
-                .collect(Collectors.groupingBy(TopicPart::topicId));
+        Map<Long, List<Source>> sources = records.collect(Collectors.groupingBy(source -> source.topic.topicId()));
         return new RestoreChoice(state, positions, sources, names, true, null);
     }
 
@@ -74,7 +82,7 @@ record RestoreChoice(
         return positions == null ? records : positions;
     }
 
-    List<TopicPart> sourcesOf(TopicPart topic) {
+    List<Source> sourcesOf(TopicPart topic) {
         return sources.getOrDefault(topic.topicId(), List.of());
     }
 }

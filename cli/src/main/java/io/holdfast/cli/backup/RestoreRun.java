@@ -26,14 +26,14 @@ final class RestoreRun {
     private final BackupFolder folder;
     private final RestoreChoice choice;
     private final TopicRestore topics;
-    private final Progress progress;
+    private final RecordProgress progress;
 
     RestoreRun(HoldfastClient client, BackupFolder folder, RestoreChoice choice) {
         this.client = client;
         this.folder = folder;
         this.choice = choice;
         this.topics = new TopicRestore(client, choice);
-        this.progress = new Progress(
+        this.progress = new RecordProgress(
                 "restoring",
                 choice.parts().stream().mapToLong(TopicPart::records).sum());
     }
@@ -90,7 +90,11 @@ final class RestoreRun {
                 tasks.add(() -> partition.run(end));
             }
         }
-        Parallel.run(tasks);
+        try {
+            Parallel.run(tasks);
+        } finally {
+            progress.clear();
+        }
         CutRestore cut = new CutRestore(client, choice);
         GroupRestore groups = new GroupRestore(client, choice, cut);
         sessions.run(client, groups);
@@ -117,7 +121,7 @@ final class RestoreRun {
     private void restoreScheduled(TopicPart topic, GroupRestore groups) throws IOException {
         String name = choice.newName(topic.name());
         WaitingRecords waiting = new WaitingRecords(client, name, folder.readScheduled(choice.records(), topic.name()));
-        List<Long> ends = ends(choice.sourcesOf(topic).get(0)); // a later backup has those that became due
+        List<Long> ends = ends(choice.sourcesOf(topic).get(0).topic()); // a later backup has those that became due
         groups.attempt("the scheduled records of topic " + name, List.of(), () -> {
             try {
                 waiting.restore(ends);

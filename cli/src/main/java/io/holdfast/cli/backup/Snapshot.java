@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param retained messages of MQTT; null if there are none
  * @param partial whether the backup has only what its user may see; false in backups of version 0.1, which did not check
  * @param cut null unless the cluster has taken the cut; see {@link AtomicCut}
+ * @param topicTimes null without such a cut
  */
 record Snapshot(
         String time,
@@ -46,7 +47,9 @@ record Snapshot(
 
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CutPart cut) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CutPart cut,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TopicTimes topicTimes) {
 
     /**
      * @param settings in the form of a file for holdfast apply
@@ -162,6 +165,11 @@ record Snapshot(
 
     Instant instant() {
         return Instant.parse(time);
+    }
+
+    /** When the cut was complete, as far as the backup tells. */
+    Instant completed() {
+        return Instant.parse(cut == null ? time : cut.time());
     }
 
     /** Name of its files: the time without the characters that some file systems refuse. */

@@ -69,15 +69,6 @@ final class WaitingRecords {
         return records;
     }
 
-    /** Whether all records of a partition from this offset on were among those that were scheduled. */
-    boolean haveComeSince(int partition, long offset) {
-        Map<Content, Integer> expected = new HashMap<>();
-        waiting.stream()
-                .filter(one -> one.partition() == partition)
-                .forEach(one -> expected.merge(content(one.record()), 1, Integer::sum));
-        return inTheLog(partition, offset, any -> true).stream().allMatch(record -> take(record, expected));
-    }
-
     /**
      * Schedules those that are missing.
      *

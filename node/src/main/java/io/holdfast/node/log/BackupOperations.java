@@ -23,8 +23,9 @@ import java.util.concurrent.Semaphore;
 /** Restores records from a backup. */
 public final class BackupOperations {
     private static final int AT_A_TIME = 16;
-    private static final int PLACED_MAX = 8192;
-    private static final int PLACED_BYTES_MAX = 4 << 20;
+    /** The most that the header of a batch takes in a Raft entry. */
+    private static final int HEADER_BYTES = 64;
+
     private static final int PLACED_GAP_MAX = 65_535;
     private static final long OFFSET_MAX = 1L << 62;
     /** The clock of the backed-up cluster may have been ahead of this one's. */
@@ -132,10 +133,12 @@ public final class BackupOperations {
             throw Refusal.invalid("set either batches or placed_batches");
         }
         List<PlacedBatch> batches = request.getPlacedBatchesList();
-        long bytes = batches.stream().mapToLong(one -> one.getBatch().size()).sum();
-        if (batches.size() > PLACED_MAX || (batches.size() > 1 && bytes > PLACED_BYTES_MAX)) {
-            throw Refusal.invalid(
-                    "send at most " + PLACED_MAX + " placed batches, of " + PLACED_BYTES_MAX + " bytes together");
+        long bytes = batches.stream()
+                .mapToLong(one -> one.getBatch().size() + HEADER_BYTES)
+                .sum();
+        if (batches.size() > 1 && bytes > appends.limits().batchBytesMax()) {
+            throw BatchCheck.tooLarge("send fewer batches: with " + HEADER_BYTES + " bytes more for each, these have "
+                    + bytes + " bytes, the limit is " + appends.limits().batchBytesMax());
         }
         batches.forEach(one -> checkTime(one.getAppendTimeMs()));
     }

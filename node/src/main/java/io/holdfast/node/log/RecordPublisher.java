@@ -286,6 +286,8 @@ final class RecordPublisher {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE, bytes);
         if (sequence != null) {
             builder.producer(sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence());
+        } else if (transaction != null) { // a restore to a time recognizes transactions by these fields
+            builder.producer(transaction.getProducerId(), transaction.getEpoch(), 0);
         }
         records.forEach(builder::add);
         return publisher

@@ -1,14 +1,15 @@
 package io.holdfast.cli.backup;
 
-import io.holdfast.cli.Output;
+import io.holdfast.cli.Progress;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the records of a long job, and prints a line on standard error every few seconds. Small jobs print nothing. Any thread. */
-final class Progress {
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+/** Counts the records of a long job, and shows them on standard error. Small or short jobs show nothing. Any thread. */
+final class RecordProgress {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SMALL_BYTES = 1 << 20;
 
+    private final Progress line = new Progress();
     private final String verb;
     private final long startNanos = System.nanoTime();
     private long printedNanos = startNanos;
@@ -20,7 +21,7 @@ final class Progress {
      * @param verb such as "restoring"
      * @param recordsMax 0 if it is not known
      */
-    Progress(String verb, long recordsMax) {
+    RecordProgress(String verb, long recordsMax) {
         this.verb = verb;
         this.recordsMax = recordsMax;
     }
@@ -31,7 +32,7 @@ final class Progress {
         long now = System.nanoTime();
         if (now - printedNanos >= PAUSE_NANOS && bytes > SMALL_BYTES) {
             printedNanos = now;
-            Output.error(String.format(
+            line.show(String.format(
                     Locale.ROOT,
                     "%s: %d%s records, %.0f MB, %.1f MB/s",
                     verb,
@@ -40,6 +41,11 @@ final class Progress {
                     bytes / 1e6,
                     bytes * 1e3 / (now - startNanos)));
         }
+    }
+
+    /** Makes room for other output. */
+    void clear() {
+        line.clear();
     }
 
     synchronized long records() {
