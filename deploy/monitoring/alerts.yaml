@@ -15,6 +15,34 @@ groups:
         annotations:
           summary: "Half of the nodes or more do not answer: partitions cannot accept writes"
           description: "Start the nodes. No acknowledged record is lost if their disks are intact."
+      - alert: HoldfastMetadataUnavailable
+        expr: max(holdfast_metadata_available) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The metadata have no majority: topics, groups and replicas cannot change"
+          description: "See: holdfast doctor"
+      - alert: HoldfastPartitionsUnavailable
+        expr: min(holdfast_partitions_unavailable) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} partitions have no majority in sync, and accept no records"
+          description: "See: holdfast doctor"
+      - alert: HoldfastPartitionsUnderReplicated
+        expr: max(holdfast_partitions_under_replicated) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} partitions have fewer replicas in sync than configured"
+          description: "Stop no node. See: holdfast doctor"
+      - alert: HoldfastNodeNotReady
+        expr: holdfast_ready == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not caught up, or is cut off"
+          description: "Stop no other node. Its /health/ready gives the reason."
       - alert: HoldfastReplicaDamaged
         expr: holdfast_partitions_damaged > 0
         for: 5m

@@ -92,6 +92,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # A node is ready when its replicas have caught up. Rolling updates and the disruption budget wait for that.
           readinessProbe:
             httpGet: { path: /health/ready, port: http, scheme: {{ if .Values.certificates.secret }}HTTPS{{ else }}HTTP{{ end }} }
             periodSeconds: 3

@@ -24,7 +24,14 @@ export function attention({ cluster, engine, backlogs, consumerGroups, queueGrou
 
 function nodes(cluster) {
   const found = [];
-  if (cluster.metadataLeaderNode === 0) {
+  if (cluster.metadata?.condition === 'MAJORITY_LOST') {
+    found.push({
+      isBad: true,
+      text: 'The metadata have lost their majority, because nodes came back without their data.',
+      advice: 'The cluster cannot repair this by itself. The command holdfast doctor names the steps.',
+      link: '#/cluster',
+    });
+  } else if (cluster.metadataLeaderNode === 0) {
     found.push({
       isBad: true,
       text: 'The cluster has no metadata leader.',
@@ -32,7 +39,7 @@ function nodes(cluster) {
       link: '#/cluster',
     });
   }
-  for (const { node, reachable, state, arriving, leaving } of cluster.nodes) {
+  for (const { node, reachable, notReady, state, arriving, leaving } of cluster.nodes) {
     if (!reachable) {
       found.push({
         isBad: true,
@@ -40,6 +47,9 @@ function nodes(cluster) {
         advice: 'Start it, or look at its log. If it is down for good, remove it.',
         link: '#/cluster',
       });
+    }
+    if (notReady) {
+      found.push({ isBad: false, text: `Node ${node.nodeId} is not ready: ${notReady}.`, advice: 'Stop no other node until it is ready.', link: '#/cluster' });
     }
     if (state !== 'ACTIVE') {
       const left = { CORDONED: 'It gets no new replicas.', DRAINING: 'Its replicas move to other nodes.' }[state]
@@ -85,12 +95,12 @@ function partitions({ unavailable, underReplicated }) {
     ...(unavailable.count > 0 ? [{
       isBad: true,
       text: `${counted(unavailable.count, 'partition')} ${unavailable.count === 1 ? 'accepts' : 'accept'} no records: ${names(unavailable.examples.map(name), unavailable.count)}.`,
-      advice: 'Start nodes with their replicas until a majority is up.',
+      advice: 'Too few of their replicas are up and have caught up. Start the missing nodes. If disks are lost, holdfast doctor names the steps.',
     }] : []),
     ...(underReplicated.count > 0 ? [{
       isBad: false,
       text: `${counted(underReplicated.count, 'partition')} ${underReplicated.count === 1 ? 'has' : 'have'} fewer working replicas than configured: ${names(underReplicated.examples.map(name), underReplicated.count)}.`,
-      advice: 'They accept records. Start the missing nodes before another one fails.',
+      advice: 'They accept records. Start or uncordon the missing nodes, and stop no other node until all replicas have caught up.',
     }] : []),
   ];
 }

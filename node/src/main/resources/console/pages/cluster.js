@@ -36,6 +36,7 @@ export default function open(page) {
     {
       head: 'State',
       cell: (one) => html`${one.reachable ? badge(words(one.state), one.state === 'ACTIVE' ? 'good' : 'warn') : badge('unreachable', 'bad')}
+        ${one.notReady ? badge('not ready', 'warn') : nothing}
         ${one.node.nodeId === cluster.metadataLeaderNode ? badge('metadata leader') : one.votesOnMetadata ? badge('votes') : nothing}`,
     },
     { head: 'Replicas', number: true, cell: (one) => count(one.replicas) },

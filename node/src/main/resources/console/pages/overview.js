@@ -83,6 +83,7 @@ function nodes(cluster, history) {
     {
       head: 'State',
       cell: (one) => html`${one.reachable ? badge(words(one.state), one.state === 'ACTIVE' ? 'good' : 'warn') : badge('unreachable', 'bad')}
+        ${one.notReady ? badge('not ready', 'warn') : nothing}
         ${one.node.nodeId === cluster.metadataLeaderNode ? badge('metadata leader') : nothing}`,
     },
     { head: 'Leads', number: true, hint: 'Partitions that this node leads', cell: ({ node }) => count(history.last(node.nodeId, 'partitions_leading') ?? 0) },

@@ -5,6 +5,7 @@ import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ClusterEvent;
 import io.holdfast.client.EngineStatus;
 import io.holdfast.client.FeatureLevels;
+import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.NodeDescription;
@@ -44,7 +45,7 @@ final class ClusterCommand implements Runnable {
             description = {
                 "Shows nodes, leaders and replicas.",
                 "",
-                "Exit code 1 if a node is unreachable or a replica is damaged."
+                "Exit code 1 if a node is unreachable, a replica is damaged, or a partition has no majority."
             })
     int status(
             @Mixin ConnectOptions connect,
@@ -108,13 +109,15 @@ final class ClusterCommand implements Runnable {
                 Output.line("");
                 all.print();
             }
-            return healthy ? 0 : Main.EXIT_FAILED;
+            HealthDescription health = admin.health();
+            HealthText.summary(health).forEach(Output::line);
+            return healthy && health.unavailable() == 0 ? 0 : Main.EXIT_FAILED;
         }
     }
 
     /** The progress of a move to another engine; empty if there is none. */
     private static String move(ClusterAdmin admin, ClusterDescription cluster) {
-        if (cluster.featureLevel() < ENGINE_MOVES_LEVEL) {
+        if (cluster.featureLevel() < ENGINE_MOVES_LEVEL || cluster.metadataLeader() == 0) {
             return "";
         }
         EngineStatus engine = admin.engine();

@@ -8,6 +8,7 @@ import io.holdfast.client.PartitionKeys;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.Replication;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -139,9 +141,9 @@ final class TopicCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description =
-                    "Shows the settings of a topic, and the leader, replicas, offsets and size of each partition."
-                            + " END is the end for readers. A line after the table names each open transaction that holds it back.")
+            description = "Shows the settings of a topic, and the leader, replicas, offsets and size of each partition."
+                    + " END is the end for readers. A line after the table names each open transaction that holds it back,"
+                    + " and each partition with replicas that are not in sync.")
     int describe(@Mixin ConnectOptions connect, @Parameters(paramLabel = "TOPIC") String name) {
         try (HoldfastClient client = connect.connect()) {
             Topic topic = client.topics().get(name);
@@ -150,8 +152,19 @@ final class TopicCommand implements Runnable {
             for (NodeDescription node : client.cluster().describe().nodes()) {
                 addSizes(client, node.address(), name, sizes);
             }
-            List<Long> starts = client.topics().offsets(name, Position.earliest());
-            List<Long> ends = client.topics().offsets(name, Position.latest());
+            Map<Integer, Replication> impaired = new TreeMap<>();
+            client.cluster().health().impaired().forEach((partition, replication) -> {
+                if (partition.topic().equals(name)) {
+                    impaired.put(partition.partition(), replication);
+                }
+            });
+            boolean hasLeaders = impaired.values().stream().allMatch(Replication::isAvailable);
+            List<?> starts = hasLeaders
+                    ? client.topics().offsets(name, Position.earliest())
+                    : ofReplicas(sizes, partitions, ReplicaDescription::logStartOffset);
+            List<?> ends = hasLeaders
+                    ? client.topics().offsets(name, Position.latest())
+                    : ofReplicas(sizes, partitions, ReplicaDescription::stableOffset);
             Output.line(name + ": " + partitions + " partitions, "
                     + topic.config().replicas() + " replicas, id " + topic.id()
                     + TopicOptions.text(topic.config()));
@@ -171,8 +184,17 @@ final class TopicCommand implements Runnable {
             }
             table.print();
             new TreeMap<>(sizes).values().forEach(TopicCommand::printStableOffset);
+            impaired.forEach((p, replication) -> Output.line("partition " + p + ": " + HealthText.of(replication)));
         }
         return 0;
+    }
+
+    /** An offset of each partition as a replica has it, for a topic of which not all partitions can answer. */
+    private static List<String> ofReplicas(
+            Map<Integer, ReplicaDescription> replicas, int partitions, ToLongFunction<ReplicaDescription> offset) {
+        return IntStream.range(0, partitions)
+                .mapToObj(p -> replicas.containsKey(p) ? Long.toString(offset.applyAsLong(replicas.get(p))) : "?")
+                .toList();
     }
 
     private static void printStableOffset(ReplicaDescription replica) {
@@ -194,7 +216,11 @@ final class TopicCommand implements Runnable {
                     sizes.merge(
                             replica.partition().partition(),
                             replica,
-                            (first, next) -> next.role() == ReplicaRole.LEADER ? next : first);
+                            (first, next) -> next.role() == ReplicaRole.LEADER
+                                            || (first.role() != ReplicaRole.LEADER
+                                                    && next.highWatermark() > first.highWatermark())
+                                    ? next
+                                    : first);
                 }
             }
         } catch (HoldfastException e) {

@@ -26,6 +26,9 @@ public final class ClusterAdmin {
     private static final DescribeClusterRequest DESCRIBE =
             DescribeClusterRequest.newBuilder().setReplicas(true).build();
 
+    private static final DescribeClusterRequest HEALTH =
+            DescribeClusterRequest.newBuilder().setHealth(true).build();
+
     private final UnaryCalls calls;
 
     ClusterAdmin(UnaryCalls calls) {
@@ -46,6 +49,22 @@ public final class ClusterAdmin {
     public ClusterDescription describe(String address) {
         return ClusterMessages.description(
                 calls.ask(address, ClusterServiceGrpc::newBlockingStub, service -> service.describeCluster(DESCRIBE)));
+    }
+
+    /** Which replicas are up and have caught up, as the first node that answers sees it. Needs no majority. */
+    public HealthDescription health() {
+        return ClusterMessages.health(
+                calls.repeat(ClusterServiceGrpc::newBlockingStub, service -> service.describeCluster(HEALTH)));
+    }
+
+    /**
+     * The same as this node sees it. Waits at most 2 s.
+     *
+     * @param address host:port
+     */
+    public HealthDescription health(String address) {
+        return ClusterMessages.health(
+                calls.ask(address, ClusterServiceGrpc::newBlockingStub, service -> service.describeCluster(HEALTH)));
     }
 
     /**

@@ -1,9 +1,13 @@
 package io.holdfast.cli.doctor;
 
+import static io.holdfast.cli.doctor.Findings.names;
+
+import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.ErrorReason;
+import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.NodeDescription;
@@ -13,6 +17,7 @@ import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.Replication;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import java.util.ArrayList;
@@ -28,7 +33,6 @@ import java.util.stream.Collectors;
 final class ClusterExamination {
     private static final long CLOCK_MS_MAX = 1_000;
     private static final double DISK_USED_MAX = 0.85;
-    private static final int NAMES_MAX = 5;
 
     private final HoldfastClient client;
     private final Findings findings;
@@ -36,6 +40,8 @@ final class ClusterExamination {
     private final Map<Integer, ClusterDescription> views = new LinkedHashMap<>();
 
     private final Map<Integer, NodeDescription> nodes = new LinkedHashMap<>();
+    /** What is wrong with each of the other nodes. */
+    private final Map<Integer, String> silent = new LinkedHashMap<>();
 
     ClusterExamination(HoldfastClient client, Findings findings) {
         this.client = client;
@@ -43,25 +49,53 @@ final class ClusterExamination {
     }
 
     void run() {
-        List<NodeDescription> statuses = client.cluster().describe().nodes();
+        ClusterDescription first = client.cluster().describe();
+        List<NodeDescription> statuses = first.nodes();
         statuses.forEach(status -> nodes.put(status.id(), status));
         ask();
+        HealthDescription health = health();
+        Replication metadata = health.metadata();
+        boolean hasMetadata = metadata == null || metadata.isAvailable();
+        boolean isAvailable = hasMetadata && health.unavailable() == 0;
+        silentNodes(health, isAvailable);
+        new HealthExamination(findings, health).run(first.answered().now());
         links();
-        metadata(statuses);
+        if (hasMetadata) {
+            metadata(statuses);
+        }
         versions();
-        states(statuses);
+        states(statuses, isAvailable);
         views.forEach((node, view) -> disk(node, view.answered()));
         replicas();
         statuses.stream().filter(node -> views.containsKey(node.id())).forEach(this::stateTables);
-        copies();
+        if (metadata == null) {
+            copies();
+        }
+        if (isAvailable) {
+            contents(health);
+        } else {
+            findings.warning(
+                    "topics, groups and transactions were not examined",
+                    "run holdfast doctor again when all partitions have a majority");
+        }
+    }
+
+    /** The examinations whose calls need a majority. */
+    private void contents(HealthDescription health) {
         new EngineExamination(findings).run(client.cluster());
         List<Topic> topics = client.topics().list();
-        topics(topics);
+        topics(topics, health);
         queueGroups();
         consumerGroups();
         new TransactionExamination(
                         findings, client.cluster().describe().answered().now())
                 .run(client.transactions());
+        Visibility visibility = Visibility.of(client);
+        if (!visibility.isComplete()) {
+            findings.warning(
+                    "only a part of the cluster was examined: " + visibility.lack(),
+                    "ask an administrator for the permission: " + visibility.remedy());
+        }
     }
 
     /** Asks each node for its view of the cluster, and compares the nodes' clocks. */
@@ -75,9 +109,7 @@ final class ClusterExamination {
                 views.put(node.id(), view);
                 ahead.put(node.id(), view.answered().now().toEpochMilli() - middle);
             } catch (HoldfastException e) {
-                findings.problem(
-                        "node " + node.id() + " does not answer at " + node.address() + ": " + e.getMessage(),
-                        "start it, or see its log; if it is down for good: holdfast node remove " + node.id());
+                silent.put(node.id(), "does not answer at " + node.address() + ": " + e.getMessage());
             }
         }
         long spread = ahead.values().stream().mapToLong(Long::longValue).max().orElse(0)
@@ -89,6 +121,37 @@ final class ClusterExamination {
         } else if (ahead.size() == nodes.size()) {
             findings.fine(nodes.size() + " nodes answer, their clocks agree");
         }
+    }
+
+    /** Prefers the view of the metadata leader, which reaches a majority, and that of a version which reports details. */
+    private HealthDescription health() {
+        List<NodeDescription> asked = new ArrayList<>();
+        views.forEach((id, view) -> asked.add(view.metadataLeader() == id ? 0 : asked.size(), nodes.get(id)));
+        for (NodeDescription node : asked) {
+            try {
+                HealthDescription health = client.cluster().health(node.address());
+                if (health.metadata() != null) {
+                    return health;
+                }
+            } catch (HoldfastException e) {
+                silent.put(node.id(), "does not answer at " + node.address() + ": " + e.getMessage());
+            }
+        }
+        return client.cluster().health();
+    }
+
+    private void silentNodes(HealthDescription health, boolean canRemove) {
+        silent.forEach((node, what) -> {
+            if (health.notReady().containsKey(node)) {
+                findings.problem(
+                        "node " + node + " runs, but does not serve clients", "its /health/ready and its log say why");
+            } else {
+                findings.problem(
+                        "node " + node + " " + what,
+                        "start it, or see its log"
+                                + (canRemove ? "; if it is down for good: holdfast node remove " + node : ""));
+            }
+        });
     }
 
     private void links() {
@@ -128,10 +191,10 @@ final class ClusterExamination {
         }
     }
 
-    private void states(List<NodeDescription> statuses) {
+    private void states(List<NodeDescription> statuses, boolean canMove) {
         for (NodeDescription status : statuses) {
             int moving = status.arriving() + status.leaving();
-            if (moving > 0) {
+            if (moving > 0 && canMove) {
                 findings.warning(
                         moving + " replicas are moving to or from node " + status.id(),
                         "wait; holdfast node list shows the progress");
@@ -214,7 +277,7 @@ final class ClusterExamination {
         }
     }
 
-    /** Replicas that move have a warning of their own. */
+    /** For nodes of an older version, which report no health. Replicas that move have a warning of their own. */
     private void copies() {
         Map<Integer, List<ReplicaDescription>> replicas = new LinkedHashMap<>();
         views.forEach((node, view) -> replicas.put(node, view.replicas()));
@@ -240,25 +303,14 @@ final class ClusterExamination {
         return behind;
     }
 
-    private void topics(List<Topic> topics) {
+    private void topics(List<Topic> topics, HealthDescription health) {
         List<PartitionDescription> partitions =
                 client.topics().partitions(topics.stream().map(Topic::name).toList());
-        List<String> leaderless = new ArrayList<>();
-        List<String> thin = new ArrayList<>();
         List<String> oneRack = new ArrayList<>();
-        Map<String, Integer> wanted = new HashMap<>();
-        topics.forEach(topic -> wanted.put(topic.name(), topic.config().replicas()));
         long racks =
                 nodes.values().stream().map(NodeDescription::rack).distinct().count();
         for (PartitionDescription route : partitions) {
             String name = route.partition().toString();
-            long there =
-                    route.replicaNodes().stream().filter(views::containsKey).count();
-            if (route.leaderNode() == 0 || 2 * there <= route.replicaNodes().size()) {
-                leaderless.add(name);
-            } else if (there < wanted.getOrDefault(route.partition().topic(), 0)) {
-                thin.add(name);
-            }
             long racksOfIt = route.replicaNodes().stream()
                     .map(node -> nodes.containsKey(node) ? nodes.get(node).rack() : "")
                     .distinct()
@@ -266,16 +318,6 @@ final class ClusterExamination {
             if (racks > 1 && racksOfIt == 1 && route.replicaNodes().size() > 1) {
                 oneRack.add(name);
             }
-        }
-        if (!leaderless.isEmpty()) {
-            findings.problem(
-                    leaderless.size() + " partitions accept no records: " + names(leaderless),
-                    "start the nodes with their replicas until a majority is up: holdfast topic describe names them");
-        }
-        if (!thin.isEmpty()) {
-            findings.problem(
-                    thin.size() + " partitions have too few working replicas: " + names(thin),
-                    "start the missing nodes, or add a node: the cluster then copies replicas to it");
         }
         if (!oneRack.isEmpty()) {
             findings.warning(
@@ -291,7 +333,7 @@ final class ClusterExamination {
                     single.size() + " topics have one copy of each record: " + names(single),
                     "to keep these records if a disk is lost: holdfast topic update TOPIC --replicas 3");
         }
-        if (leaderless.isEmpty() && thin.isEmpty()) {
+        if (health.underReplicated() == 0) {
             findings.fine(topics.size() + " topics, " + partitions.size()
                     + " partitions, all with a leader and all their replicas");
         }
@@ -356,10 +398,5 @@ final class ClusterExamination {
             }
         }
         findings.fine(looked + " consumer groups examined");
-    }
-
-    private static String names(List<String> all) {
-        String some = all.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
-        return all.size() > NAMES_MAX ? some + " and " + (all.size() - NAMES_MAX) + " more" : some;
     }
 }

@@ -1,7 +1,6 @@
 package io.holdfast.cli.doctor;
 
 import io.holdfast.cli.ConnectOptions;
-import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.node.config.ConfigSource;
 import java.io.IOException;
@@ -49,12 +48,6 @@ public final class DoctorCommand implements Callable<Integer> {
         } else {
             try (HoldfastClient client = connect.connect()) {
                 new ClusterExamination(client, findings).run();
-                Visibility visibility = Visibility.of(client);
-                if (!visibility.isComplete()) {
-                    findings.warning(
-                            "only a part of the cluster was examined: " + visibility.lack(),
-                            "ask an administrator for the permission: " + visibility.remedy());
-                }
             }
         }
         findings.print();

@@ -4,9 +4,12 @@ import io.holdfast.cli.Output;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** What was examined, and what was found. */
 final class Findings {
+    private static final int NAMES_MAX = 5;
+
     enum Severity {
         /** Something does not work, or records are at risk. */
         PROBLEM,
@@ -31,6 +34,12 @@ final class Findings {
     /** Something was examined and is in order. */
     void fine(String what) {
         fine.add(what);
+    }
+
+    /** The first few, and how many more there are. */
+    static String names(List<String> all) {
+        String some = all.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
+        return all.size() > NAMES_MAX ? some + " and " + (all.size() - NAMES_MAX) + " more" : some;
     }
 
     List<Finding> all() {

@@ -3,18 +3,27 @@ package io.holdfast.client.grpc;
 import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ClusterEvent;
 import io.holdfast.client.FeatureLevels;
+import io.holdfast.client.HealthDescription;
 import io.holdfast.client.NodeDescription;
 import io.holdfast.client.NodeState;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaMoves;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.Replication;
 import io.holdfast.client.ScrubStatus;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.v1.DescribeClusterResponse;
 import io.holdfast.v1.NodeFacts;
 import io.holdfast.v1.NodeStatus;
 import io.holdfast.v1.RaiseFeatureLevelResponse;
+import io.holdfast.v1.ReplicaState;
 import io.holdfast.v1.ReplicaStatus;
+import io.holdfast.v1.ReplicationStatus;
 import io.holdfast.v1.SetNodeStateResponse;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Messages of the cluster and scrub services. */
 public final class ClusterMessages {
@@ -92,6 +101,52 @@ public final class ClusterMessages {
             case REPLICA_ROLE_DAMAGED -> ReplicaRole.DAMAGED;
             case REPLICA_ROLE_HIBERNATED -> ReplicaRole.HIBERNATED;
             default -> ReplicaRole.FOLLOWER;
+        };
+    }
+
+    public static HealthDescription health(DescribeClusterResponse cluster) {
+        Map<TopicPartition, Replication> impaired = new LinkedHashMap<>();
+        cluster.getImpairedList()
+                .forEach(one -> impaired.put(CommonMessages.fromProto(one.getPartition()), fromProto(one)));
+        Map<Integer, String> notReady = new TreeMap<>();
+        cluster.getNodesList().stream()
+                .filter(node -> !node.getNotReady().isEmpty())
+                .forEach(node -> notReady.put(node.getNode().getNodeId(), node.getNotReady()));
+        return new HealthDescription(
+                cluster.getUnavailable().getCount(),
+                cluster.getUnderReplicated().getCount(),
+                cluster.hasMetadata() ? fromProto(cluster.getMetadata()) : null,
+                Collections.unmodifiableMap(impaired),
+                Collections.unmodifiableMap(notReady),
+                cluster.getDrainingGroupsList().stream()
+                        .map(group -> new HealthDescription.DrainingGroup(
+                                group.getName(), group.getTopic(), CommonMessages.fromProto(group.getDeleted())))
+                        .toList());
+    }
+
+    private static Replication fromProto(ReplicationStatus status) {
+        Map<Integer, Replication.State> replicas = new TreeMap<>();
+        status.getReplicasList().forEach(one -> replicas.put(one.getNodeId(), fromProto(one.getState())));
+        Replication.Condition condition = switch (status.getCondition()) {
+            case GROUP_CONDITION_HEALTHY -> Replication.Condition.HEALTHY;
+            case GROUP_CONDITION_UNDER_REPLICATED -> Replication.Condition.UNDER_REPLICATED;
+            case GROUP_CONDITION_MAJORITY_DOWN -> Replication.Condition.MAJORITY_DOWN;
+            case GROUP_CONDITION_MAJORITY_LOST -> Replication.Condition.MAJORITY_LOST;
+            default -> Replication.Condition.RECOVERING;
+        };
+        return new Replication(condition, Collections.unmodifiableMap(replicas));
+    }
+
+    private static Replication.State fromProto(ReplicaState state) {
+        return switch (state) {
+            case REPLICA_STATE_IN_SYNC -> Replication.State.IN_SYNC;
+            case REPLICA_STATE_LEADERLESS -> Replication.State.LEADERLESS;
+            case REPLICA_STATE_JOINING -> Replication.State.JOINING;
+            case REPLICA_STATE_EMPTY -> Replication.State.EMPTY;
+            case REPLICA_STATE_DAMAGED -> Replication.State.DAMAGED;
+            case REPLICA_STATE_STARTING -> Replication.State.STARTING;
+            case REPLICA_STATE_DOWN -> Replication.State.DOWN;
+            default -> Replication.State.BEHIND;
         };
     }
 

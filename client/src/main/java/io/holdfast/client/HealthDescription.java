@@ -1,0 +1,33 @@
+package io.holdfast.client;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of a cluster, as one of its nodes sees it. It includes the partitions that store the cluster's own state.
+ *
+ * @param unavailable number of partitions without a majority in sync
+ * @param underReplicated number of the others that have fewer replicas in sync than configured
+ * @param metadata null if the node is of an older version, which reports only the two numbers
+ * @param impaired the partitions that these numbers count
+ * @param notReady why nodes that answer are not ready, by node id
+ * @param drainingGroups the oldest 100
+ */
+public record HealthDescription(
+        int unavailable,
+        int underReplicated,
+        @Nullable Replication metadata,
+        Map<TopicPartition, Replication> impaired,
+        Map<Integer, String> notReady,
+        List<DrainingGroup> drainingGroups) {
+
+    /**
+     * A deleted queue group whose dead letters have not left its topic yet.
+     *
+     * @param name of the declared queue, or TOPIC/GROUP
+     * @param topic the present name of the topic that has the letters
+     */
+    public record DrainingGroup(String name, String topic, Instant deleted) {}
+}
