@@ -158,7 +158,7 @@ final class NodeCommands {
                     || Recoveries.isUnderWay(before)) {
                 continue;
             }
-            topic.setAssignments(change.getPartition(), changed(before, change));
+            topic.setAssignments(change.getPartition(), changed(before, change, command.getKeepsFounders()));
             context.events()
                     .add("partition " + topic.getName() + "/" + change.getPartition() + " moves from nodes "
                             + change.getExpectedNodesList() + " to " + change.getReplicaNodesList() + ": "
@@ -174,7 +174,7 @@ final class NodeCommands {
                 && image.nodes().keySet().containsAll(nodes);
     }
 
-    private PartitionAssignment changed(PartitionAssignment before, ReplicaChange change) {
+    private PartitionAssignment changed(PartitionAssignment before, ReplicaChange change, boolean keepsFounders) {
         Set<Integer> now = new LinkedHashSet<>(change.getReplicaNodesList());
         PartitionAssignment.Builder after =
                 before.toBuilder().clearReplicaNodes().addAllReplicaNodes(now);
@@ -195,13 +195,17 @@ final class NodeCommands {
                 .addAllLeavingNodes(leaving)
                 .clearArrivingNodes()
                 .addAllArrivingNodes(arriving);
-        for (int i = 0; i < before.getFoundersCount(); i++) {
-            Founder founder = before.getFounders(i);
-            if (!now.contains(founder.getNodeId())) {
-                after.setFounders(i, founder.toBuilder().setLeft(true));
+        return (keepsFounders ? after : withFoundersLeft(after)).build();
+    }
+
+    /** Marks the founders that are not assigned, because they may delete their votes. */
+    private static PartitionAssignment.Builder withFoundersLeft(PartitionAssignment.Builder partition) {
+        for (Founder.Builder founder : partition.getFoundersBuilderList()) {
+            if (!partition.getReplicaNodesList().contains(founder.getNodeId())) {
+                founder.setLeft(true);
             }
         }
-        return after.build();
+        return partition;
     }
 
     private MetadataImage confirm(ConfirmReplicasCommand command) {
@@ -219,7 +223,7 @@ final class NodeCommands {
             }
             topic.setAssignments(
                     confirmed.getPartition(),
-                    before.toBuilder()
+                    withFoundersLeft(before.toBuilder())
                             .clearUnconfirmedChange()
                             .clearLeavingNodes()
                             .clearArrivingNodes());

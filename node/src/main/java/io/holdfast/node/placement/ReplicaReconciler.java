@@ -6,6 +6,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
@@ -150,6 +151,10 @@ public final class ReplicaReconciler implements Closeable {
                         complete = false; // until it is deleted, and a new one is added
                         replaceLeftBehind(replica);
                     }
+                } else if (isFounder(topic.getAssignments(p)) && state.replica(MetadataImage.group(topic, p)) == null) {
+                    // The node leaves a group that it has never opened. With old metadata, it may have left already.
+                    complete &=
+                            !state.isLoading() && !busy.isBusy(MetadataImage.group(topic, p)) && add(image, topic, p);
                 }
             }
         }
@@ -169,6 +174,11 @@ public final class ReplicaReconciler implements Closeable {
             }
         }
         passed = complete ? image : null;
+    }
+
+    private boolean isFounder(PartitionAssignment partition) {
+        return partition.getFoundersList().stream()
+                .anyMatch(founder -> founder.getNodeId() == state.nodeId() && !founder.getLeft());
     }
 
     /** Temporary queues and bindings change often, and move no replica. */
