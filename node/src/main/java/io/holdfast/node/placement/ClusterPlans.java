@@ -1,6 +1,7 @@
 package io.holdfast.node.placement;
 
 import io.holdfast.consensus.metadata.ClusterNodes;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.NodeRow;
@@ -51,9 +52,9 @@ public final class ClusterPlans {
         };
     }
 
-    /** All partitions, in a stable order, as if no replica were damaged. */
+    /** All partitions, in a stable order, as if no replica were damaged or behind. */
     public static List<PlannedPartition> partitions(MetadataImage image) {
-        return partitions(image, group -> Set.of(), group -> Set.of());
+        return partitions(image, group -> Set.of(), group -> Set.of(), group -> Set.of());
     }
 
     /**
@@ -61,9 +62,13 @@ public final class ClusterPlans {
      *
      * @param damagedOn nodes whose replica of a partition is damaged
      * @param stoppedOn those of them whose replica has stopped
+     * @param behindOn nodes that answer, but whose replica is not in sync
      */
     static List<PlannedPartition> partitions(
-            MetadataImage image, Function<GroupId, Set<Integer>> damagedOn, Function<GroupId, Set<Integer>> stoppedOn) {
+            MetadataImage image,
+            Function<GroupId, Set<Integer>> damagedOn,
+            Function<GroupId, Set<Integer>> stoppedOn,
+            Function<GroupId, Set<Integer>> behindOn) {
         List<PlannedPartition> partitions = new ArrayList<>();
         for (TopicRow topic : image.topics().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
@@ -75,7 +80,8 @@ public final class ClusterPlans {
                         replicas(image, topic, assignment),
                         assignment.getUnconfirmedChange() != 0,
                         damagedOn.apply(MetadataImage.group(topic, p)),
-                        stoppedOn.apply(MetadataImage.group(topic, p))));
+                        stoppedOn.apply(MetadataImage.group(topic, p)),
+                        behindOn.apply(MetadataImage.group(topic, p))));
             }
         }
         return partitions;
@@ -84,7 +90,11 @@ public final class ClusterPlans {
     /** The number of replicas that a partition should have. System topics get more as the cluster grows, and keep them. */
     private static int replicas(MetadataImage image, TopicRow topic, PartitionAssignment assignment) {
         if (!SystemTopics.isSystem(topic.getName())) {
-            return topic.getReplicas();
+            // Below level 3, founders that leave a group that was never opened do not vote, so only one may leave at a
+            // time.
+            return image.supports(FeatureLevel.THIRD)
+                    ? topic.getReplicas()
+                    : Math.max(topic.getReplicas(), assignment.getReplicaNodesCount() - 1);
         }
         int active = (int) image.nodes().keySet().stream()
                 .filter(node -> image.clusterNodes().state(node) == NodeState.NODE_STATE_ACTIVE)

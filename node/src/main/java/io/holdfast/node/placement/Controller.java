@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -135,7 +136,14 @@ public final class Controller {
         return nanoClock.getAsLong() - since > DAMAGED_NANOS ? nodes : Set.of();
     }
 
-    /** Everything that a plan depends on if no replica is damaged. */
+    private Set<Integer> behind(GroupId group) {
+        Set<Integer> nodes = new HashSet<>(state.placement(group));
+        nodes.removeAll(downSince.keySet());
+        state.health().of(group).inSync().forEach(nodes::remove);
+        return nodes;
+    }
+
+    /** Everything that a plan depends on if no replica is damaged or behind. */
     private record Situation(long version, Set<Integer> down, Set<Integer> givenUp) {}
 
     private Situation situation(MetadataImage image) {
@@ -155,15 +163,17 @@ public final class Controller {
         int takers = (int) image.nodes().keySet().stream()
                 .filter(node -> !downSince.containsKey(node))
                 .count();
+        List<PlannedPartition> partitions =
+                ClusterPlans.partitions(image, this::damagedForLong, state.damaged()::stoppedNodes, this::behind);
         List<PlannedChange> changes = Planner.next(
-                ClusterPlans.nodes(image, downSince::containsKey, this::gaveUp),
-                ClusterPlans.partitions(image, this::damagedForLong, state.damaged()::stoppedNodes),
-                takers * MOVING_PER_NODE);
+                ClusterPlans.nodes(image, downSince::containsKey, this::gaveUp), partitions, takers * MOVING_PER_NODE);
         if (changes.isEmpty()) {
-            settled = now;
+            settled =
+                    partitions.stream().allMatch(partition -> partition.behind().isEmpty()) ? now : null;
             return false;
         }
-        ChangeReplicasCommand.Builder command = ChangeReplicasCommand.newBuilder();
+        ChangeReplicasCommand.Builder command =
+                ChangeReplicasCommand.newBuilder().setKeepsFounders(image.supports(FeatureLevel.THIRD));
         for (PlannedChange change : changes) {
             command.addChanges(ReplicaChange.newBuilder()
                     .setTopicId(change.topicId())

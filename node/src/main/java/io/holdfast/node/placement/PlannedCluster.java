@@ -105,9 +105,9 @@ final class PlannedCluster {
                 > partition.nodes().size();
     }
 
-    /** Whether the replica on this node counts towards a majority. */
+    /** Whether the replica on this node is up and in sync. */
     boolean works(PlannedPartition partition, int node) {
-        return leads(node) && !partition.stopped().contains(node);
+        return leads(node) && !partition.behind().contains(node);
     }
 
     /** The partitions that had a replica on this node before the plan. */

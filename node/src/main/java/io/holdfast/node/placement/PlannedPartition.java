@@ -11,6 +11,7 @@ import java.util.Set;
  * @param moving whether an earlier change of its nodes is not complete yet
  * @param damaged nodes with a damaged replica, including one that is not deleted yet
  * @param stopped those of the damaged nodes whose replica no longer takes part in its group
+ * @param behind nodes that answer, but whose replica is not in sync
  */
 public record PlannedPartition(
         long topicId,
@@ -19,12 +20,13 @@ public record PlannedPartition(
         int replicas,
         boolean moving,
         Set<Integer> damaged,
-        Set<Integer> stopped) {
+        Set<Integer> stopped,
+        Set<Integer> behind) {
     PlannedPartition on(List<Integer> others) {
-        return new PlannedPartition(topicId, partition, others, replicas, moving, damaged, stopped);
+        return new PlannedPartition(topicId, partition, others, replicas, moving, damaged, stopped, behind);
     }
 
     PlannedPartition settled() {
-        return new PlannedPartition(topicId, partition, nodes, replicas, false, Set.of(), Set.of());
+        return new PlannedPartition(topicId, partition, nodes, replicas, false, Set.of(), Set.of(), Set.of());
     }
 }

@@ -61,7 +61,7 @@ class PlannerTest {
         List<PlannedNode> nodes = nodes(5);
         nodes.set(3, new PlannedNode(4, "", false, false, "node 4 has not answered"));
         List<PlannedPartition> moving =
-                List.of(new PlannedPartition(1, 0, List.of(1, 2, 4), 3, true, Set.of(), Set.of()));
+                List.of(new PlannedPartition(1, 0, List.of(1, 2, 4), 3, true, Set.of(), Set.of(), Set.of()));
         assertThat(Planner.next(nodes, moving, 0)).extracting(PlannedChange::to).containsExactly(List.of(1, 2, 3));
     }
 
@@ -80,14 +80,14 @@ class PlannerTest {
     void replicasThatShareARackAreSpreadWhenThereIsAnother() {
         List<PlannedNode> nodes = List.of(node(1, "a"), node(2, "a"), node(3, "b"), node(4, "c"));
         List<PlannedPartition> partitions =
-                List.of(new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(), Set.of()));
+                List.of(new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(), Set.of(), Set.of()));
         assertThat(Planner.all(nodes, partitions)).extracting(PlannedChange::to).containsExactly(List.of(1, 4, 3));
     }
 
     @Test
     void missingReplicasAreMadeOneAtATime() {
         List<PlannedPartition> partitions =
-                List.of(new PlannedPartition(1, 0, List.of(2), 3, false, Set.of(), Set.of()));
+                List.of(new PlannedPartition(1, 0, List.of(2), 3, false, Set.of(), Set.of(), Set.of()));
         assertThat(Planner.next(nodes(3), partitions, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2, 1));
@@ -98,7 +98,7 @@ class PlannerTest {
 
     @Test
     void aDamagedReplicaIsGivenUpAndMadeAnewWhenItIsGone() {
-        PlannedPartition ill = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1), Set.of());
+        PlannedPartition ill = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1), Set.of(), Set.of());
         assertThat(Planner.next(nodes(3), List.of(ill), 10))
                 .extracting(PlannedChange::to)
                 .as("no other node can take it")
@@ -109,7 +109,8 @@ class PlannerTest {
         assertThat(Planner.next(nodes(3), List.of(ill.on(List.of(2, 3)).settled()), 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2, 3, 1));
-        PlannedPartition onTheWay = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, true, Set.of(1), Set.of());
+        PlannedPartition onTheWay =
+                new PlannedPartition(1, 0, List.of(1, 2, 3), 3, true, Set.of(1), Set.of(), Set.of());
         assertThat(Planner.next(nodes(3), List.of(onTheWay), 0))
                 .extracting(PlannedChange::to)
                 .as("also where it was on its way")
@@ -121,12 +122,13 @@ class PlannerTest {
 
     @Test
     void aDamagedReplicaStaysWhereAnotherIsNotWell() {
-        PlannedPartition all = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1, 2, 3), Set.of());
-        PlannedPartition only = new PlannedPartition(1, 1, List.of(1), 1, false, Set.of(1), Set.of());
+        PlannedPartition all =
+                new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1, 2, 3), Set.of(), Set.of());
+        PlannedPartition only = new PlannedPartition(1, 1, List.of(1), 1, false, Set.of(1), Set.of(), Set.of());
         assertThat(Planner.next(nodes(3), List.of(all, only), 10)).noneMatch(PlannedChange::moves);
         List<PlannedNode> nodes = nodes(4);
         nodes.set(1, new PlannedNode(2, "", false, false, ""));
-        PlannedPartition ill = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1), Set.of());
+        PlannedPartition ill = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1), Set.of(), Set.of());
         assertThat(Planner.next(nodes, List.of(ill), 10)).noneMatch(PlannedChange::moves);
     }
 
@@ -146,7 +148,7 @@ class PlannerTest {
 
     @Test
     void aReplicaThatIsAboutToLeaveIsCopiedIfAllThatStayAreDamaged() {
-        PlannedPartition shrinking = new PlannedPartition(1, 0, List.of(1), 1, true, Set.of(1), Set.of());
+        PlannedPartition shrinking = new PlannedPartition(1, 0, List.of(1), 1, true, Set.of(1), Set.of(), Set.of());
 
         assertThat(Planner.next(nodes(3), List.of(shrinking), 10))
                 .extracting(PlannedChange::to)
@@ -155,7 +157,9 @@ class PlannerTest {
 
     private static List<List<Integer>> repair(
             List<Integer> on, boolean moving, Set<Integer> damaged, Set<Integer> stopped) {
-        return Planner.next(nodes(3), List.of(new PlannedPartition(1, 0, on, 3, moving, damaged, stopped)), 10).stream()
+        return Planner.next(
+                        nodes(3), List.of(new PlannedPartition(1, 0, on, 3, moving, damaged, stopped, Set.of())), 10)
+                .stream()
                 .map(PlannedChange::to)
                 .toList();
     }
@@ -163,7 +167,7 @@ class PlannerTest {
     @Test
     void replicasTooManyGo() {
         List<PlannedPartition> partitions =
-                List.of(new PlannedPartition(1, 0, List.of(2, 1, 3), 1, false, Set.of(), Set.of()));
+                List.of(new PlannedPartition(1, 0, List.of(2, 1, 3), 1, false, Set.of(), Set.of(), Set.of()));
         assertThat(Planner.all(nodes(3), partitions))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2));
@@ -204,8 +208,18 @@ class PlannerTest {
                 .containsExactly(List.of(1, 4, 2));
     }
 
+    @Test
+    void aReplicaThatStillCopiesIsNotTheOneThatStays() {
+        PlannedPartition copying =
+                new PlannedPartition(1, 0, List.of(1, 2, 3), 1, false, Set.of(), Set.of(), Set.of(1));
+
+        assertThat(Planner.next(nodes(3), List.of(copying), 10))
+                .extracting(PlannedChange::to)
+                .containsExactly(List.of(2));
+    }
+
     private static PlannedPartition partition(List<Integer> on, int replicas) {
-        return new PlannedPartition(1, 0, on, replicas, false, Set.of(), Set.of());
+        return new PlannedPartition(1, 0, on, replicas, false, Set.of(), Set.of(), Set.of());
     }
 
     private static List<PlannedNode> withDown(int count, int... down) {
@@ -312,7 +326,14 @@ class PlannerTest {
         List<PlannedPartition> partitions = new ArrayList<>();
         for (PartitionAssignment assignment : Placement.place(rows, List.of(), count, replicas)) {
             partitions.add(new PlannedPartition(
-                    1, partitions.size(), assignment.getReplicaNodesList(), replicas, false, Set.of(), Set.of()));
+                    1,
+                    partitions.size(),
+                    assignment.getReplicaNodesList(),
+                    replicas,
+                    false,
+                    Set.of(),
+                    Set.of(),
+                    Set.of()));
         }
         return partitions;
     }
