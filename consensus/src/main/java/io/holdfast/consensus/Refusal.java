@@ -71,6 +71,16 @@ public final class Refusal extends RuntimeException {
         return new Refusal(ErrorReason.ERROR_REASON_NOT_LEADER, outcome, message, Duration.ofMillis(50), facts);
     }
 
+    /** A node without data cannot finish its start while the metadata have no majority. */
+    public static Refusal starting(@Nullable Duration retryAfter) {
+        return new Refusal(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
+                "use another node, or run `holdfast doctor` if this lasts: the node is starting",
+                retryAfter,
+                Map.of());
+    }
+
     /** A copied checkpoint has replaced the state before the result of a proposal was known. */
     public static Refusal replacedMeanwhile() {
         return new Refusal(

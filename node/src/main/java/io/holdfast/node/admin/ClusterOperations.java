@@ -42,6 +42,7 @@ public final class ClusterOperations {
     private static final long WAIT_MS_MAX = 30_000;
 
     private final ClusterState state;
+    private final MetadataReplica metadata;
     private final MetadataClient client;
     private final ClusterReport report;
     private final EngineOperations engine;
@@ -53,6 +54,7 @@ public final class ClusterOperations {
     ClusterOperations(
             NodeContext node, MetadataReplica metadata, NodeChannels channels, DiskFacts disk, EngineWatch watch) {
         this.state = node.state();
+        this.metadata = metadata;
         this.client = node.metadata();
         this.report = new ClusterReport(state, metadata, channels, disk, node.headers());
         this.engine = new EngineOperations(node, watch);
@@ -97,6 +99,7 @@ public final class ClusterOperations {
                         ErrorReason.ERROR_REASON_NODE_NOT_FOUND,
                         "choose a node of the cluster: it has no node " + Integer.toUnsignedString(node));
             }
+            NodePlans.checkMajorities(image, node, wanted, state, metadata.voters());
             SetNodeStateResponse plan = NodePlans.plan(image, node, wanted, state::isDown).toBuilder()
                     .setHeader(headers.header())
                     .build();

@@ -1,11 +1,18 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MetadataVoters;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.placement.ClusterPlans;
 import io.holdfast.node.placement.PlannedChange;
 import io.holdfast.node.placement.PlannedPartition;
 import io.holdfast.node.placement.Planner;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.ReplicaMove;
 import io.holdfast.v1.SetNodeStateResponse;
@@ -45,6 +52,42 @@ final class NodePlans {
             });
         }
         return plan.build();
+    }
+
+    /** @throws Refusal if a node cannot be drained or removed until an operator has brought back other nodes */
+    static void checkMajorities(
+            MetadataImage image, int node, NodeState wanted, ClusterState state, List<Peer> voters) {
+        if (wanted != NodeState.NODE_STATE_DRAINING && wanted != NodeState.NODE_STATE_REMOVING) {
+            return;
+        }
+        for (TopicRow topic : image.topics().values()) {
+            for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+                GroupId group = MetadataImage.group(topic, p);
+                String why = image.needs(group, node)
+                        ? MissingMajority.describe(
+                                "partition " + topic.getName() + "/" + p,
+                                state.health().of(group))
+                        : "";
+                if (!why.isEmpty()) {
+                    throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, why + ", so it cannot leave node " + node);
+                }
+            }
+        }
+        if (wanted == NodeState.NODE_STATE_REMOVING) {
+            List<Integer> left =
+                    MetadataVoters.desired(voters, image.withNodeState(node, wanted), state::isDown, id -> false)
+                            .stream()
+                            .map(Peer::nodeId)
+                            .filter(id -> id != node)
+                            .toList();
+            List<Integer> down = left.stream().filter(state::isDown).toList();
+            if (!down.isEmpty() && 2 * down.size() >= left.size()) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "start the nodes that are down, " + down + ", or add a node first: without node " + node
+                                + ", the metadata group would have no majority");
+            }
+        }
     }
 
     private static TopicPartition name(MetadataImage image, long topicId, int partition) {

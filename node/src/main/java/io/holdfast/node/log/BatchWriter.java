@@ -11,6 +11,7 @@ import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Errors;
@@ -191,8 +192,10 @@ public final class BatchWriter {
                 int partition, ByteBuffer batch, @Nullable Sequence sequence, @Nullable TransactionRef transaction) {
             try {
                 return take(group(partition), batch, sequence, transaction, OF_GATEWAYS, false)
-                        .handle((taken, failure) ->
-                                failure == null ? outcome(taken) : Outcome.refused(Errors.item(failure)));
+                        .handle((taken, failure) -> failure == null
+                                ? outcome(taken)
+                                : Outcome.refused(
+                                        Errors.item(MissingMajority.explain(state, group(partition), failure))));
             } catch (Refusal e) {
                 return CompletableFuture.completedFuture(Outcome.refused(Errors.item(e)));
             }

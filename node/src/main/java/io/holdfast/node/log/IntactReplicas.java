@@ -60,6 +60,7 @@ public final class IntactReplicas {
             return node.forwarder()
                     .retry(
                             retries,
+                            group,
                             () -> ask(
                                     others.iterator(),
                                     others,

@@ -98,7 +98,7 @@ public final class LogOperations {
         return (context, to) -> new PublishStreamCall<>(
                 messages,
                 to,
-                new StreamedBatches(context, node.headers(), writer)::publish,
+                new StreamedBatches(context, node.state(), node.headers(), writer)::publish,
                 Timer.of(node.timer()),
                 node.metrics().publishStreams);
     }
@@ -298,7 +298,7 @@ public final class LogOperations {
         return replica != null
                         && replica.damage() == null
                         && (acceptsAny || node.state().health().substituteFor(group) == 0)
-                ? node.forwarder().retry(context, local)
+                ? node.forwarder().retry(context, group, local)
                 : node.forwarder().run(context, group, local, remote);
     }
 }

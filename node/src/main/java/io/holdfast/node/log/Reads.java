@@ -9,6 +9,7 @@ import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.SubjectNames;
@@ -81,10 +82,13 @@ public final class Reads {
                         ErrorReason.ERROR_REASON_DATA_DAMAGED,
                         "read from another replica: this one is damaged: " + replica.damage());
             }
-            throw Refusal.notLeader(
-                    io.holdfast.v1.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
-                    elsewhere ? leader : 0,
-                    elsewhere ? state.apiAddress(leader) : "");
+            throw MissingMajority.explain(
+                    state,
+                    group,
+                    Refusal.notLeader(
+                            io.holdfast.v1.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
+                            elsewhere ? leader : 0,
+                            elsewhere ? state.apiAddress(leader) : ""));
         }
         return replica;
     }
@@ -127,7 +131,10 @@ public final class Reads {
                 long nanos = TimeUnit.SECONDS.toNanos(bound.getSeconds()) + bound.getNanos();
                 yield confirmed(replica, replica.barrier(nanos), deadline);
             }
-            default -> timely(replica.barrier(), deadline);
+            default ->
+                timely(replica.barrier(), deadline)
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                MissingMajority.explain(state, replica.group().group(), failure)));
         };
     }
 

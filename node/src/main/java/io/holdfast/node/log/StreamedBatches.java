@@ -5,6 +5,8 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.RequestContext;
@@ -19,11 +21,13 @@ import java.util.concurrent.CompletableFuture;
 /** Translates the batches of one gRPC stream for the {@link BatchWriter}. One thread at a time; results complete on any thread. */
 final class StreamedBatches {
     private final RequestContext context;
+    private final ClusterState state;
     private final Headers headers;
     private final BatchWriter writer;
 
-    StreamedBatches(RequestContext context, Headers headers, BatchWriter writer) {
+    StreamedBatches(RequestContext context, ClusterState state, Headers headers, BatchWriter writer) {
         this.context = context;
+        this.state = state;
         this.headers = headers;
         this.writer = writer;
     }
@@ -38,8 +42,11 @@ final class StreamedBatches {
         }
         PublishStreamResponse.Builder answer =
                 PublishStreamResponse.newBuilder().setCorrelationId(request.getCorrelationId());
-        return result.handle((stored, failure) ->
-                (failure == null ? answer.setStored(stored) : answer.setError(Errors.item(failure))).build());
+        return result.handle((stored, failure) -> (failure == null
+                        ? answer.setStored(stored)
+                        : answer.setError(Errors.item(
+                                MissingMajority.explain(state, request.getPartition(), Errors.refusal(failure)))))
+                .build());
     }
 
     private CompletableFuture<BatchStored> store(PublishStreamRequest request) {

@@ -126,12 +126,24 @@ public final class ClusterState {
      */
     public void checkLoaded() {
         if (isLoading) {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "try again in a moment: node " + nodeId + " has started, and waits for a majority of the nodes to"
-                            + " confirm its metadata",
-                    LOADED_AFTER);
+            throw lacksMetadata(
+                    "has started, and waits for a majority of the nodes to" + " confirm its metadata", LOADED_AFTER);
         }
+    }
+
+    /**
+     * The refusal of a request that needs newer metadata than this node has.
+     *
+     * @param why a sentence about this node, without its subject
+     */
+    public Refusal lacksMetadata(String why, Duration retryAfter) {
+        return MissingMajority.explain(
+                this,
+                GroupId.METADATA,
+                Refusal.later(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "try again in a moment: node " + nodeId + " " + why,
+                        retryAfter));
     }
 
     public long version() {
@@ -392,10 +404,7 @@ public final class ClusterState {
                     ErrorReason.ERROR_REASON_GROUP_NOT_FOUND,
                     "start again with the group that currently has this name: the previous one or its topic was deleted");
         }
-        throw Refusal.later(
-                ErrorReason.ERROR_REASON_UNAVAILABLE,
-                "try again in a moment: node " + nodeId + " does not know the group yet",
-                NEWS_AFTER);
+        throw lacksMetadata("does not know the group yet", NEWS_AFTER);
     }
 
     /**
@@ -441,10 +450,8 @@ public final class ClusterState {
                     + " is not '" + name + "'");
         }
         if (Long.compareUnsigned(topicId, known.nextTopicId()) >= 0) {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "try again in a moment: node " + nodeId + " does not know topic '" + name + "' with id "
-                            + Long.toUnsignedString(topicId) + " yet",
+            throw lacksMetadata(
+                    "does not know topic '" + name + "' with id " + Long.toUnsignedString(topicId) + " yet",
                     NEWS_AFTER);
         }
         throw deleted("'" + name + "' with id " + topicId);

@@ -6,6 +6,7 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.HelloRequest;
@@ -195,7 +196,9 @@ public final class MetadataClient {
                 timer.schedule(() -> attempt(action, deadline, result), RETRY_MS, TimeUnit.MILLISECONDS);
             } else {
                 result.completeExceptionally(
-                        cause == null ? new IllegalStateException("the answer is missing") : cause);
+                        cause == null
+                                ? new IllegalStateException("the answer is missing")
+                                : MissingMajority.explain(state, GroupId.METADATA, cause));
             }
         });
     }

@@ -7,6 +7,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.IntactReplicas;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.ErrorReason;
@@ -75,7 +76,8 @@ public final class HomeReads {
     /** A read for a {@link Follower}. The request has no consistency and does not wait. */
     public CompletableFuture<ReadResponse> follow(ReadRequest request) {
         return read(request).exceptionally(failure -> {
-            throw whileTopicExists(Errors.ofRead(failure));
+            throw whileTopicExists(
+                    MissingMajority.explain(node.state(), request.getPartition(), Errors.ofRead(failure)));
         });
     }
 
@@ -93,7 +95,7 @@ public final class HomeReads {
         Start earliest = Start.newBuilder().setEarliest(true).build();
         return lookup(List.of(partition), earliest, wanted -> !isSilent(wanted)).thenApply(found -> {
             if (found.isEmpty()) {
-                throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: no leader answers");
+                throw MissingMajority.explain(node.state(), partition, SilentPartitions.noLeader());
             }
             return found.get(0).getOffset();
         });
@@ -115,9 +117,13 @@ public final class HomeReads {
             if (node.state().image().topic(topicId) == null) {
                 return List.of();
             }
-            throw Refusal.of(
+            Refusal refusal = Refusal.of(
                     ErrorReason.ERROR_REASON_UNAVAILABLE,
                     "try again in a moment: a partition of topic '" + topic.getName() + "' does not answer");
+            for (TopicPartition partition : partitions) {
+                refusal = MissingMajority.explain(node.state(), partition, refusal);
+            }
+            throw refusal;
         });
     }
 

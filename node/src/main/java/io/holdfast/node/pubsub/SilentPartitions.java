@@ -46,8 +46,11 @@ final class SilentPartitions {
     }
 
     private static <T> CompletableFuture<T> refused() {
-        return CompletableFuture.failedFuture(
-                Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: no leader answers"));
+        return CompletableFuture.failedFuture(noLeader());
+    }
+
+    static Refusal noLeader() {
+        return Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: no leader answers");
     }
 
     /** Takes note of why a call to the leader has failed. */

@@ -24,6 +24,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.peer.BundledCalls;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
@@ -177,11 +178,8 @@ public final class Forwarder {
     }
 
     /** Runs here, and retries while the failure is temporary. */
-    public <T> CompletableFuture<T> retry(RequestContext context, Supplier<CompletableFuture<T>> local) {
-        Function<String, CompletableFuture<T>> nowhere = address -> {
-            throw new IllegalStateException("not to be forwarded");
-        };
-        return new Attempt<>(context, null, local, nowhere).start();
+    public <T> CompletableFuture<T> retry(RequestContext context, GroupId group, Supplier<CompletableFuture<T>> local) {
+        return new Attempt<>(context, group, local, null).start();
     }
 
     /**
@@ -219,12 +217,11 @@ public final class Forwarder {
 
     private final class Attempt<T> implements Runnable {
         private final RequestContext context;
-        /** Null to run on this node, even if another one leads. */
-        private final @Nullable GroupId group;
+        private final GroupId group;
 
         private final Supplier<CompletableFuture<T>> local;
-        /** Sends the request to an address. */
-        private final Function<String, CompletableFuture<T>> remote;
+        /** Sends the request to an address. Null to run on this node, even if another one leads. */
+        private final @Nullable Function<String, CompletableFuture<T>> remote;
 
         private final long deadlineNanos;
         private final CompletableFuture<T> result = new CompletableFuture<>();
@@ -234,9 +231,9 @@ public final class Forwarder {
 
         Attempt(
                 RequestContext context,
-                @Nullable GroupId group,
+                GroupId group,
                 Supplier<CompletableFuture<T>> local,
-                Function<String, CompletableFuture<T>> remote) {
+                @Nullable Function<String, CompletableFuture<T>> remote) {
             this.context = context;
             this.group = group;
             this.local = local;
@@ -263,21 +260,20 @@ public final class Forwarder {
                 } else if (mayRetry(failure)) {
                     timer.schedule(this, RETRY_NANOS);
                 } else {
-                    result.completeExceptionally(FutureFailures.of(failure));
+                    result.completeExceptionally(MissingMajority.explain(state, group, failure));
                 }
             });
         }
 
         private CompletableFuture<T> once() {
-            GroupId wanted = group;
-            if (context.isForwarded() || wanted == null) {
+            if (context.isForwarded() || remote == null) {
                 return local.get();
             }
-            int leader = leaderOrSubstitute(wanted);
-            if (leader == state.nodeId() || (leader == 0 && state.replica(wanted) != null)) {
+            int leader = leaderOrSubstitute(group);
+            if (leader == state.nodeId() || (leader == 0 && state.replica(group) != null)) {
                 return local.get();
             }
-            int target = leader != 0 ? leader : anyReplica(wanted);
+            int target = leader != 0 ? leader : anyReplica(group);
             String address = state.nodeAddress(target);
             if (address.isEmpty() || target == state.nodeId()) {
                 return local.get();
@@ -330,7 +326,7 @@ public final class Forwarder {
         private boolean isBehind(String reason) {
             boolean denied = reason.equals(ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND.name())
                     || reason.equals(ErrorReason.ERROR_REASON_PARTITION_NOT_FOUND.name());
-            if (!denied || group == null) {
+            if (!denied) {
                 return false;
             }
             TopicRow topic = state.image().topic(group.topicId());
@@ -340,7 +336,7 @@ public final class Forwarder {
         /** Records the leader that another node has named. If this node has no replica of the partition, it has no other source. */
         private void learn(String reason, Map<String, String> facts) {
             hinted = 0;
-            if (group != null && reason.equals(ErrorReason.ERROR_REASON_NOT_LEADER.name())) {
+            if (reason.equals(ErrorReason.ERROR_REASON_NOT_LEADER.name())) {
                 hinted = Integer.parseInt(facts.getOrDefault("leader_node", "0"));
                 state.leaderHinted(group, hinted);
             }

@@ -7,7 +7,6 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.v1.CreateSnapshotRequest;
 import io.holdfast.v1.DescribeSnapshotRequest;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ExportSessionsRequest;
 import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.ListBacklogsRequest;
@@ -163,10 +162,7 @@ public final class MetadataRefresh {
     /** Completes when this node knows everything that was decided before the call. Otherwise it fails with UNAVAILABLE. */
     public CompletableFuture<Void> refreshed() {
         return refreshes.ask().exceptionally(failure -> {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "try again in a moment: node " + state.nodeId() + " could not refresh its metadata",
-                    Duration.ofMillis(200));
+            throw state.lacksMetadata("could not refresh its metadata", Duration.ofMillis(200));
         });
     }
 

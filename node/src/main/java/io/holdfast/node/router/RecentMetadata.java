@@ -87,7 +87,7 @@ public final class RecentMetadata {
                 failingUntilNanos = nanos.getAsLong() + AFTER_FAILURE.toNanos();
                 throw Refusal.later(
                         ErrorReason.ERROR_REASON_UNAVAILABLE,
-                        "use another node, or try again: this one reaches no majority, so it may not know all queues and topics",
+                        "use another node, or run `holdfast doctor`: this one reaches no majority, so it may not know all queues and topics",
                         Duration.ofMillis(200));
             }
             failingUntilNanos = began;

@@ -6,7 +6,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.v1.ErrorReason;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.List;
@@ -59,9 +58,7 @@ final class ServiceRegistry extends HandlerRegistry {
                 .setResponseMarshaller(new Nothing())
                 .build();
         return ServerMethodDefinition.create(descriptor, (call, headers) -> {
-            GrpcCalls.refuse(
-                    call,
-                    Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: the node is starting"));
+            GrpcCalls.refuse(call, Refusal.starting(null));
             return new ServerCall.Listener<>() {};
         });
     }

@@ -127,7 +127,9 @@ public final class TransactionGate {
                         case ERROR_REASON_NOT_LEADER, ERROR_REASON_DEADLINE_EXPIRED ->
                             Refusal.later(
                                     ErrorReason.ERROR_REASON_UNAVAILABLE,
-                                    "try again in a moment: the coordinator of the transaction did not answer",
+                                    refusal.facts().containsKey("leader_node")
+                                            ? "try again in a moment: the coordinator of the transaction moves"
+                                            : refusal.message() + " (at the coordinator of the transaction)",
                                     Duration.ofMillis(100));
                         default -> refusal;
                     };

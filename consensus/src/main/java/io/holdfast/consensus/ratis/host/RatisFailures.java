@@ -9,9 +9,13 @@ import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Translates Ratis' exceptions. */
 final class RatisFailures {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisFailures.class);
+
     private RatisFailures() {}
 
     /**
@@ -35,9 +39,12 @@ final class RatisFailures {
         if (cause instanceof ResourceUnavailableException) {
             return new GroupFailure(Reason.OVERLOADED, isAppended, "too many entries are in flight");
         }
-        String why = cause instanceof LeaderNotReadyException
-                ? "the new leader is not ready yet"
-                : cause == null ? "no reason given" : String.valueOf(cause.getMessage());
+        if (cause instanceof GroupFailure own) {
+            return own;
+        }
+        LOG.debug("Ratis has failed a request", cause); // its texts name internals, which mean nothing to users
+        String why =
+                cause instanceof LeaderNotReadyException ? "the new leader is not ready yet" : "no leader has answered";
         return new GroupFailure(Reason.UNAVAILABLE, isAppended, why);
     }
 }

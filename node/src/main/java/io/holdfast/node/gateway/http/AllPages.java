@@ -1,7 +1,6 @@
 package io.holdfast.node.gateway.http;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +39,7 @@ final class AllPages implements Pages {
         }
         Pages started = isWebSocket ? webSockets : ProjectPages.has(head.path()) ? projects : api;
         if (started == null) {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "try again in a moment: the node is starting",
-                    Duration.ofSeconds(1));
+            throw Refusal.starting(Duration.ofSeconds(1));
         }
         return started.open(head);
     }

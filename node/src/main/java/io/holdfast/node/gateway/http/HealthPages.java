@@ -3,7 +3,6 @@ package io.holdfast.node.gateway.http;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.base.Suppliers;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.v1.ErrorReason;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.dropwizard.DropwizardExports;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
@@ -84,10 +83,7 @@ final class HealthPages implements Pages {
         if (known != null) {
             known.checkMetrics(head);
         } else if (isSecured) {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "try again in a moment: the node is starting",
-                    Duration.ofSeconds(1));
+            throw Refusal.starting(Duration.ofSeconds(1));
         }
     }
 

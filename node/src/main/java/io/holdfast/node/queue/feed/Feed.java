@@ -107,8 +107,8 @@ public final class Feed {
     static Refusal noLeader(String queue) {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_UNAVAILABLE,
-                "try again later: the leader of queue '" + queue + "' has not answered for " + PATIENCE.toSeconds()
-                        + " s");
+                "run `holdfast doctor`: the leader of queue '" + queue + "' has not answered for "
+                        + PATIENCE.toSeconds() + " s");
     }
 
     // ---- consumers
