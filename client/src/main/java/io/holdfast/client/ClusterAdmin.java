@@ -26,9 +26,6 @@ public final class ClusterAdmin {
     private static final DescribeClusterRequest DESCRIBE =
             DescribeClusterRequest.newBuilder().setReplicas(true).build();
 
-    private static final DescribeClusterRequest HEALTH =
-            DescribeClusterRequest.newBuilder().setHealth(true).build();
-
     private final UnaryCalls calls;
 
     ClusterAdmin(UnaryCalls calls) {
@@ -54,7 +51,7 @@ public final class ClusterAdmin {
     /** Which replicas are up and have caught up, as the first node that answers sees it. Needs no majority. */
     public HealthDescription health() {
         return ClusterMessages.health(
-                calls.repeat(ClusterServiceGrpc::newBlockingStub, service -> service.describeCluster(HEALTH)));
+                calls.repeat(ClusterServiceGrpc::newBlockingStub, service -> service.describeCluster(DESCRIBE)));
     }
 
     /**
@@ -64,7 +61,7 @@ public final class ClusterAdmin {
      */
     public HealthDescription health(String address) {
         return ClusterMessages.health(
-                calls.ask(address, ClusterServiceGrpc::newBlockingStub, service -> service.describeCluster(HEALTH)));
+                calls.ask(address, ClusterServiceGrpc::newBlockingStub, service -> service.describeCluster(DESCRIBE)));
     }
 
     /**

@@ -71,7 +71,7 @@ final class ClusterReport {
                     .setFacts(facts())
                     .setFeatureLevel(state.image().clusterNodes().featureLevel());
             nodes.forEach(node -> response.addNodes(node.join()));
-            addHealth(response, request.getHealth());
+            addHealth(response, request.getReplicas(), only);
             for (TopicRow topic : state.image().topics().values()) {
                 if (request.getReplicas() && (only.isEmpty() || only.contains(topic.getName()))) {
                     addReplicas(response, topic, maySee);
@@ -81,12 +81,13 @@ final class ClusterReport {
         });
     }
 
-    private void addHealth(DescribeClusterResponse.Builder response, boolean inDetail) {
+    private void addHealth(DescribeClusterResponse.Builder response, boolean inDetail, Set<String> only) {
         MetadataImage image = state.image();
         Map<TopicPartition, GroupHealth> impaired = state.health().impaired();
         PartitionCounts.add(response, image.topics().values(), impaired);
         response.setMetadata(toApi(state.health().of(GroupId.METADATA)));
         if (inDetail) {
+            impaired.keySet().removeIf(partition -> !only.isEmpty() && !only.contains(partition.getTopic()));
             impaired.forEach(
                     (partition, health) -> response.addImpaired(toApi(health).setPartition(partition)));
             image.draining().all().stream()
