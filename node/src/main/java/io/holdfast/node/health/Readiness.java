@@ -24,7 +24,9 @@ public final class Readiness {
      * @param awaited the replicas that have not caught up since the node was away
      */
     static String whyNot(ClusterState state, boolean lacksMajority, List<GroupId> awaited) {
-        if (state.health().of(GroupId.METADATA).condition() == GroupCondition.GROUP_CONDITION_MAJORITY_LOST) {
+        GroupHealth metadata = state.health().of(GroupId.METADATA);
+        if (metadata.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_LOST
+                && metadata.replicas().get(state.nodeId()) != ReplicaState.REPLICA_STATE_EMPTY) {
             return ""; // waiting cannot help, and operators must reach the survivor
         }
         if (lacksMajority) {
@@ -42,11 +44,13 @@ public final class Readiness {
     static boolean waitsFor(GroupHealth group, int node) {
         return switch (group.replicas().getOrDefault(node, ReplicaState.REPLICA_STATE_UNSPECIFIED)) {
             case REPLICA_STATE_EMPTY -> group.condition() != GroupCondition.GROUP_CONDITION_MAJORITY_LOST;
-            // A replica that only moves leaves its group as safe as it is. So does the second one of a group.
+            // A move does not weaken a group. A topic that grows from one replica has copies on all nodes at once.
             case REPLICA_STATE_JOINING ->
                 group.condition() == GroupCondition.GROUP_CONDITION_UNDER_REPLICATED
                         && group.voters().size() > 1;
-            case REPLICA_STATE_IN_SYNC, REPLICA_STATE_BEHIND, REPLICA_STATE_LEADERLESS -> group.canReplicate();
+            case REPLICA_STATE_BEHIND ->
+                group.isAvailable() || group.condition() == GroupCondition.GROUP_CONDITION_RECOVERING;
+            case REPLICA_STATE_IN_SYNC, REPLICA_STATE_LEADERLESS -> group.canReplicate();
             default -> false;
         };
     }
