@@ -28,6 +28,7 @@ import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.RecoveryServiceGrpc;
 import io.holdfast.v1.RetainedServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
 import io.holdfast.v1.ScheduleServiceGrpc;
@@ -67,6 +68,7 @@ class NumbersIT {
             RetainedServiceGrpc.getServiceDescriptor(),
             RouteServiceGrpc.getServiceDescriptor(),
             ScheduleServiceGrpc.getServiceDescriptor(),
+            RecoveryServiceGrpc.getServiceDescriptor(),
             ScrubServiceGrpc.getServiceDescriptor(),
             SnapshotServiceGrpc.getServiceDescriptor(),
             SessionServiceGrpc.getServiceDescriptor(),

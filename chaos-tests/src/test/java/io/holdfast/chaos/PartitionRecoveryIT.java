@@ -125,6 +125,7 @@ class PartitionRecoveryIT {
         undecided.commit();
         List.of(4, 5).forEach(cluster::stop);
         cluster.start(3);
+        awaitSurvivor(4, 5);
 
         assertThat(client.cluster().recovery().plan(List.of(4), 0, false).partitions())
                 .as("node 5 may return")
@@ -135,6 +136,17 @@ class PartitionRecoveryIT {
                 .contains("\"topic\":\"native\",\"partition\":0,\"survivor\":3,\"last_offset\":0");
         client.cluster().recovery().start(client.cluster().recovery().plan(List.of(4, 5), 0, false));
         cluster.restart(3);
+        await(
+                "the recovery",
+                PATIENCE,
+                () -> client.cluster().recovery().status().partitionsLeft() == 0);
+        await(
+                "node 3",
+                PATIENCE,
+                () -> client.cluster().describe().nodes().stream()
+                                .filter(NodeDescription::reachable)
+                                .count()
+                        == 3);
         assertThat(recover(0, "--lost", "4,5", "--yes")).containsPattern("bookkeeper +ledger/0 +0");
 
         useAllClients("new");
@@ -165,6 +177,7 @@ class PartitionRecoveryIT {
 
     @Test
     @Order(5)
+    @Tag("slow")
     void shouldRecoverAgainAfterTheLostNodesHaveReturnedEmpty() throws Exception {
         client.topics().create("single", 1, 1);
         send("single", "lost");
@@ -172,14 +185,7 @@ class PartitionRecoveryIT {
         int second = first == 3 ? 4 : 3;
         String lost = first + "," + second;
         replaceDisks(first, second);
-        await(
-                "a plan",
-                PATIENCE,
-                () -> !client.cluster()
-                        .recovery()
-                        .plan(List.of(first, second), 0, false)
-                        .partitions()
-                        .isEmpty());
+        awaitSurvivor(first, second);
 
         assertThat(recover(1, "--lost", lost, "--yes")).containsPattern("single/0 +none .* everything");
         recover(0, "--lost", lost, "--yes", "--accept-empty", "--skip", "5000000000");
@@ -208,6 +214,14 @@ class PartitionRecoveryIT {
         });
     }
 
+    private static void awaitSurvivor(Integer... lost) {
+        await(
+                "a plan",
+                PATIENCE,
+                () -> client.cluster().recovery().plan(List.of(lost), 0, false).partitions().stream()
+                        .anyMatch(partition -> partition.survivor() != 0));
+    }
+
     private static void replaceDisks(Integer... nodes) {
         List.of(nodes).forEach(cluster::stop);
         for (int node : nodes) {
@@ -216,7 +230,7 @@ class PartitionRecoveryIT {
         }
     }
 
-    /** Waits until nodes 3 to 5 vote on the metadata and in all partitions, and have applied the same entries. */
+    /** Waits until nodes 3 to 5 vote in all partitions, and have applied the same entries. */
     private static void awaitEqualReplicas() {
         await(
                 "equal replicas",

@@ -213,6 +213,32 @@ class FixtureWriterTest {
         }
     }
 
+    /** A partition that was recovered, from level 3 on. */
+    @Test
+    void writeRecovery() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("recovery"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level >= 3) {
+                    LocalNode lost = cluster.addOnFreePorts();
+                    cluster.start(PATIENCE);
+                    StoredRecovery recovery = new StoredRecovery(client);
+                    recovery.writeBeforeTheLoss();
+                    lost.kill();
+                    recovery.recover();
+                    node.kill();
+                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-recovery.zip"));
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     @Test
     void writeMoved() throws Exception {
         write("ratis", "moved");

@@ -351,6 +351,14 @@ class FixturesTest {
     }
 
     @Test
+    void shouldOpenARecoveredPartition() throws Exception {
+        try (Node node = OneNode.start(unzip(3, "ratis-recovery"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredRecovery(client).assertRecovered();
+        }
+    }
+
+    @Test
     void shouldRefuseTransactionsUntilTheClusterIsUpgraded() throws Exception {
         Path data = unzip(1, "shared-stopped");
 

@@ -32,6 +32,7 @@ import io.holdfast.node.log.SubjectIndexer;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
 import io.holdfast.node.monitor.MonitorServices;
+import io.holdfast.node.placement.RecoverySteps;
 import io.holdfast.node.pubsub.SubjectServices;
 import io.holdfast.node.queue.QueueServices;
 import io.holdfast.node.queue.feed.LoggedQueues;
@@ -41,6 +42,7 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.retained.RetainedMessages;
 import io.holdfast.node.retention.Retention;
 import io.holdfast.node.router.Router;
@@ -104,16 +106,20 @@ final class NodeServices {
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
         steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
+        RecoveryServices.add(
+                node,
+                base.identity.self(),
+                groups.recoveries,
+                groups.opened,
+                coordination.forgotten(),
+                base.channels,
+                threads.movers);
+        RecoverySteps recovery =
+                new RecoverySteps(groups.recoveries, base.identity, state, groups.metadataClient, threads.deleters);
         steps.started(
                 "recovery",
-                new RecoveryServices(
-                        node,
-                        base.identity,
-                        groups.recoveries,
-                        groups.opened,
-                        coordination.forgotten(),
-                        base.channels,
-                        threads.movers));
+                new RepeatedTask(
+                        recovery::tick, recovery::isNeeded, RecoverySteps.TICK_MS, threads.movers, threads.timer));
         UserOperations.add(node);
         ConsumerGroupServices consumerGroups =
                 steps.started("consumer groups", new ConsumerGroupServices(node, transactions));

@@ -56,8 +56,10 @@ final class RecoveryCommands {
                 if (planned.hasEmptyOn()) {
                     recovery.setEmptyOn(planned.getEmptyOn());
                 }
-                changed.computeIfAbsent(topic.getTopicId(), id -> topic.toBuilder())
-                        .setAssignments(name.getPartition(), advanced(topic, name.getPartition(), recovery));
+                advance(
+                        changed.computeIfAbsent(topic.getTopicId(), id -> topic.toBuilder()),
+                        name.getPartition(),
+                        recovery);
             }
         }
         boolean isFirst = !changed.isEmpty() && Recoveries.underWay(image).isEmpty();
@@ -122,18 +124,19 @@ final class RecoveryCommands {
                         || Recoveries.BY_COMPLETENESS.compare(reported, recovery.getSurvivor()) > 0)) {
             recovery.setSurvivor(reported);
         }
-        TopicRow changed = topic.toBuilder()
-                .setAssignments(name.getPartition(), advanced(topic, name.getPartition(), recovery))
-                .build();
-        return image.with(context.index(), image.section(Topics.class).with(changed));
+        TopicRow.Builder changed = topic.toBuilder();
+        advance(changed, name.getPartition(), recovery);
+        return image.with(context.index(), image.section(Topics.class).with(changed.build()));
     }
 
-    /** The partition with this recovery. After the last report, its only node is the survivor, and the others leave as in a move. */
-    private PartitionAssignment.Builder advanced(TopicRow topic, int partition, PartitionRecovery.Builder recovery) {
+    /** Gives a partition this recovery. After the last report, its only node is the survivor, and the others leave as in a move. */
+    private void advance(TopicRow.Builder topic, int partition, PartitionRecovery.Builder recovery) {
         PartitionAssignment before = topic.getAssignments(partition);
-        PartitionAssignment.Builder after = before.toBuilder().clearHandOver().setUnconfirmedChange(context.index());
+        PartitionAssignment.Builder after =
+                topic.getAssignmentsBuilder(partition).clearHandOver().setUnconfirmedChange(context.index());
         if (recovery.getAwaitedNodesCount() > 0 || (!recovery.hasSurvivor() && !recovery.hasEmptyOn())) {
-            return after.setRecovery(recovery);
+            after.setRecovery(recovery);
+            return;
         }
         choose(recovery);
         int chosen = recovery.getSurvivor().getNodeId();
@@ -142,7 +145,12 @@ final class RecoveryCommands {
                         + (recovery.hasEmptyOn() ? "empty on" : "from") + " node " + chosen + " at offset "
                         + recovery.getOffset());
         after.getFoundersBuilderList().forEach(founder -> founder.setLeft(true));
-        return after.setRecovery(recovery)
+        for (PartitionAssignment.Builder child : topic.getAssignmentsBuilderList()) {
+            if (child.hasParent() && child.getParent().getPartition() == partition) {
+                child.getParentBuilder().clearRecordsEnd(); // consumers of the child must not wait for lost records
+            }
+        }
+        after.setRecovery(recovery)
                 .clearReplicaNodes()
                 .addReplicaNodes(chosen)
                 .clearArrivingNodes()

@@ -208,8 +208,10 @@ final class PartitionState {
      * @param partition from the metadata, which may also know of a split that was lost
      */
     void recover(PartitionAssignment partition, FrameId id, PartitionLog log) throws IOException {
-        SplitCommand.Builder lostSplit = SplitCommand.newBuilder().setVersion(partition.getKeysVersion());
-        apply(PartitionCommand.newBuilder().setSplit(lostSplit).build(), id, log);
+        if (partition.hasKeys()) {
+            SplitCommand.Builder lostSplit = SplitCommand.newBuilder().setVersion(partition.getKeysVersion());
+            apply(PartitionCommand.newBuilder().setSplit(lostSplit).build(), id, log);
+        }
         AppendCommand.Builder skip = AppendCommand.newBuilder()
                 .setSkipFrom(log.nextOffset())
                 .setStoresGap(true)

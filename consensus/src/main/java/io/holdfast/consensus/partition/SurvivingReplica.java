@@ -76,19 +76,9 @@ public final class SurvivingReplica {
         }
     }
 
-    /**
-     * Checks the files of the closed replica. Damaged records are reported as by a read.
-     *
-     * @throws IOException if the replica cannot be opened
-     */
-    public void verify() throws IOException {
-        offline(machine -> {
-            try (StoredCheckpoint stored = machine.stored()) {
-                stored.verify(true);
-            } catch (DamagedLogException e) {
-                replica.log().reported(e);
-            }
-        });
+    /** Fails if the closed replica cannot be opened, and marks it as stopped. */
+    public void checkOpens() throws IOException {
+        offline(machine -> {});
     }
 
     /**

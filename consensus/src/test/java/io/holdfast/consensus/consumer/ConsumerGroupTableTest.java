@@ -3,6 +3,7 @@ package io.holdfast.consensus.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupCommand;
 import io.holdfast.internal.v1.ConsumerGroupCreate;
@@ -13,6 +14,7 @@ import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.storage.state.StateTables;
 import io.holdfast.storage.state.StateTables.Update;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +33,17 @@ class ConsumerGroupTableTest {
                 table,
                 ConsumerGroupOperation.newBuilder()
                         .setJoin(ConsumerGroupJoin.newBuilder().setMember("m")));
+    }
+
+    @Test
+    void shouldRemoveMembersAndSkipVersionsInARecovery() {
+        ConsumerGroupTable table = ConsumerGroupTable.of(List.of());
+        createWithMember(table);
+
+        table.recovered(new Recovery(1), 0);
+
+        assertThat(table.state("g").members()).isEmpty();
+        assertThat(table.state("g").version()).isBetween(1_000_000L, (long) Integer.MAX_VALUE);
     }
 
     /** A member of the earlier group may still work, and other systems compare ownership epochs, which are versions. */

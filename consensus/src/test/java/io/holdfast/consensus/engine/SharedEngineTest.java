@@ -190,6 +190,14 @@ class SharedEngineTest {
                 .isTrue();
     }
 
+    @Test
+    void shouldRefuseARemovedNode() throws Exception {
+        start(1, SETTINGS);
+        trio.node(0).hosts().refuse("9-i"::equals);
+
+        assertThat(isGreetingAccepted("127.0.0.1:1", "cluster", 0)).isFalse();
+    }
+
     /** Whether the node answers the leaderships that follow the greeting. */
     private boolean isGreetingAccepted(String address, String clusterId, int bytesLeftOut) throws IOException {
         Peer node = trio.node(0).peer();

@@ -3,6 +3,7 @@ package io.holdfast.consensus.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.ProducerIdSpace;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.producer.ProducerTable.Decision;
 import io.holdfast.consensus.producer.ProducerTable.Verdict;
 import io.holdfast.internal.v1.EvictProducersCommand;
@@ -43,6 +44,22 @@ class ProducerTableTest {
         assertThat(decide(0, 50, 10).verdict()).isEqualTo(Verdict.DUPLICATE);
         append(1, 0, 10, 17);
         assertThat(decide(1, 0, 10).verdict()).isEqualTo(Verdict.DUPLICATE);
+    }
+
+    @Test
+    void shouldKnowDuplicatesAfterARecoveryAndExcuseOneGap() {
+        append(0, 0, 10, 100);
+
+        table.recovered(new Recovery(1), 0);
+        table.put(ID, Objects.requireNonNull(table.row(ID)));
+
+        assertThat(decide(0, 0, 10).verdict()).isEqualTo(Verdict.DUPLICATE);
+        assertThat(decide(0, 30, 10)).isEqualTo(Decision.of(Verdict.GAP_AFTER_RECOVERY, 10));
+        table.stored(ID, 0, 0, 30, 10, 200, null, 0);
+        assertThat(decide(0, 20, 10).verdict())
+                .as("a lost batch is no duplicate")
+                .isEqualTo(Verdict.GAP);
+        assertThat(decide(0, 50, 10).verdict()).isEqualTo(Verdict.GAP);
     }
 
     @Test

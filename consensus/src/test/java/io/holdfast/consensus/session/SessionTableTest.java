@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.internal.v1.ReadSessionsRequest;
 import io.holdfast.internal.v1.ReadSessionsResponse;
 import io.holdfast.internal.v1.SessionAnswer;
@@ -63,6 +64,21 @@ class SessionTableTest {
         assertThat(connect(first, claim(60).setCleanStart(true).setForce(true)).getExisted())
                 .isFalse();
         assertThat(row().getSubscriptions()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepSessionsButNoConnectionsOrPacketIdsInARecovery() {
+        long epoch = connect(first, claim(60)).getEpoch();
+        receive(epoch, 7);
+
+        table.recovered(new Recovery(1), nowMs);
+
+        assertThat(table.owners()).isEmpty();
+        assertThat(row().getReceivedList()).isEmpty();
+        assertThat(waiting()).hasSize(1);
+        SessionAnswer resumed = connect(apply(Steps.join(1)).getNumber(), claim(60));
+        assertThat(resumed.getExisted()).isTrue();
+        assertThat(resumed.getEpoch()).isGreaterThan(epoch + 1_000_000_000);
     }
 
     @Test

@@ -1,12 +1,15 @@
 package io.holdfast.node.admin;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.internal.v1.AbortForgottenRequest;
+import io.holdfast.internal.v1.AbortForgottenResponse;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.ListSurvivorsRequest;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -133,12 +136,17 @@ final class RecoveryOperations {
     /** A node counts as not running only if the regular greetings have failed too. One slow answer must not remove it. */
     private CompletableFuture<Optional<NodeRow>> hello(NodeRow row) {
         HelloRequest request = HelloRequest.newBuilder().setNode(self).build();
+        channels.to(row.getNodeAddress()).resetConnectBackoff();
         return channels.ask(row.getNodeAddress(), HELLO_MS, stub -> stub.hello(request))
                 .handle((answer, failure) -> {
                     if (failure == null) {
                         return Optional.of(answer.getNode()).filter(one -> one.getNodeId() == row.getNodeId());
                     }
-                    if (!node.state().isDown(row.getNodeId())) {
+                    Metadata trailers = Status.trailersFromThrowable(failure);
+                    boolean isStarting = trailers != null && !trailers.keys().isEmpty(); // the node itself has refused
+                    if (!node.state().isDown(row.getNodeId())
+                            || (isStarting
+                                    && !node.state().image().clusterNodes().isRemoved(row))) {
                         throw unanswered(row, failure);
                     }
                     return Optional.empty();
@@ -215,15 +223,20 @@ final class RecoveryOperations {
         return metadata.current(context.left())
                 .thenCompose(image -> GrpcFutures.all(image.nodes().values().stream()
                         .filter(row -> image.supports(FeatureLevel.THIRD)
-                                && !node.state().isDown(row.getNodeId())
                                 && !image.clusterNodes().isRemoved(row))
-                        .map(row -> call(
-                                context, row, stub -> stub.abortForgotten(AbortForgottenRequest.getDefaultInstance())))
+                        .map(row -> abortForgotten(context, row))
                         .toList()))
                 .thenCompose(all -> metadata.current(context.left()))
                 .thenApply(image -> FinishRecoveryResponse.newBuilder()
                         .setHeader(node.headers().header())
                         .addAllAborted(image.recoveries().forgotten())
                         .build());
+    }
+
+    private CompletableFuture<AbortForgottenResponse> abortForgotten(RequestContext context, NodeRow row) {
+        return hello(row)
+                .thenCompose(running -> running.isEmpty()
+                        ? CompletableFuture.completedFuture(AbortForgottenResponse.getDefaultInstance())
+                        : call(context, row, stub -> stub.abortForgotten(AbortForgottenRequest.getDefaultInstance())));
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.node.metadata;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.ClusterNodes;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
@@ -324,10 +325,13 @@ public final class ClusterState {
         return down.contains(node);
     }
 
-    /** Whether so many nodes do not answer that the others may have elected new leaders without this one. */
+    /** Whether so many nodes do not answer that the others may have elected new leaders without this one. Lost nodes elect nobody. */
     public boolean isCutOff() {
-        int nodes = image.nodes().size();
-        long answering = image.nodes().keySet().stream()
+        ClusterNodes cluster = image.clusterNodes();
+        long nodes = cluster.rows().keySet().stream()
+                .filter(node -> !isDown(node) || !cluster.isLost(node))
+                .count();
+        long answering = cluster.rows().keySet().stream()
                 .filter(node -> node == nodeId || !isDown(node))
                 .count();
         return 2 * answering <= nodes;

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * is repeated. One thread at a time calls {@link #tick}; other threads do the work.
  */
 public final class RecoverySteps {
+    public static final long TICK_MS = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(RecoverySteps.class);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 

@@ -20,6 +20,7 @@ import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +60,7 @@ public final class ReplicaRecoveries {
                 return Optional.empty();
             }
             SurvivingReplica.End end = end(replica);
-            if (end.entry().index() == 0 && !replicas.votes(handle)) {
+            if (end == null || (end.entry().index() == 0 && !replicas.votes(handle))) {
                 return Optional.empty();
             }
             ListedSurvivor.Builder listed = ListedSurvivor.newBuilder()
@@ -80,15 +81,18 @@ public final class ReplicaRecoveries {
         }
     }
 
-    private SurvivingReplica.End end(PartitionReplica replica) throws IOException {
+    /** Null if the Raft log is damaged. */
+    private SurvivingReplica.@Nullable End end(PartitionReplica replica) throws IOException {
         try {
             return new SurvivingReplica(partitions, replica).end();
-        } catch (IOException e) {
-            if (replicas.recoverySeals().containsKey(replica.group().group())) {
-                throw e;
+        } catch (IOException | IllegalStateException e) {
+            if (replica.isOpen()) { // the log of a working group changes while it is read
+                return new SurvivingReplica.End(replica.group().logEnd(), replica.highWatermark(), 0);
             }
-            // The log of a working group changes while it is read.
-            return new SurvivingReplica.End(replica.group().logEnd(), replica.highWatermark(), 0);
+            if (e instanceof DamagedLogException || e instanceof IllegalStateException) {
+                return null;
+            }
+            throw e;
         }
     }
 
@@ -138,17 +142,19 @@ public final class ReplicaRecoveries {
     /** As {@link #describe}, after a check of all files of a sealed replica. */
     public Optional<Survivor> verify(PartitionReplica replica) throws IOException {
         GroupId group = replica.group().group();
-        synchronized (replica) {
-            try {
-                if (state.replica(group) == replica) {
-                    new SurvivingReplica(partitions, replica).verify();
+        try {
+            synchronized (replica) {
+                if (state.replica(group) != replica) {
+                    return Optional.empty();
                 }
-            } catch (DamagedLogException | IllegalStateException e) {
-                LOG.error("{} cannot be recovered from this node: {}", group, e.getMessage());
-                state.damaged().add(group, String.valueOf(e.getMessage()));
+                new SurvivingReplica(partitions, replica).checkOpens();
             }
-            return describe(replica).map(ListedSurvivor::getSurvivor);
+            replica.log().verify(true); // it can take hours, for which a plan must not wait
+        } catch (DamagedLogException | IllegalStateException e) {
+            LOG.error("the surviving replica of {} is damaged: {}", group, e.getMessage());
+            state.damaged().add(group, String.valueOf(e.getMessage()));
         }
+        return describe(replica).map(ListedSurvivor::getSurvivor);
     }
 
     /**

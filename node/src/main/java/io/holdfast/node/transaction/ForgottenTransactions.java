@@ -45,7 +45,10 @@ public final class ForgottenTransactions {
 
     /** Checks all transactions that are open in the replicas of this node. */
     public CompletableFuture<?> abortAll() {
-        return abort(replica -> replica.group().isMember(), Long.MAX_VALUE);
+        return abort(
+                replica -> replica.group().members().stream()
+                        .anyMatch(member -> member.nodeId() == node.state().nodeId()),
+                Long.MAX_VALUE);
     }
 
     /** Checks the overdue transactions of the partitions that this node leads. The next tick repeats a check that fails. */

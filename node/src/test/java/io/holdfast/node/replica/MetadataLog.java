@@ -85,7 +85,7 @@ public final class MetadataLog {
         return image.partition(group);
     }
 
-    private static PartitionName name(GroupId group) {
+    public static PartitionName name(GroupId group) {
         return PartitionName.newBuilder()
                 .setTopicId(group.topicId())
                 .setPartition(group.partition())

@@ -60,6 +60,7 @@ public final class MovingNode implements Closeable {
     final GroupHosts hosts;
     public final LocalReplicas replicas;
     public final ReplicaSeals seals;
+    final ReplicaRecoveries recoveries;
 
     /** Where a release fails. */
     enum Step {
@@ -93,6 +94,7 @@ public final class MovingNode implements Closeable {
         PartitionHost partitions = partitions();
         replicas = new LocalReplicas(hosts, partitions, identity, state, openMax, new NoActivator());
         seals = new ReplicaSeals(replicas, hosts, partitions, identity, state);
+        recoveries = new ReplicaRecoveries(replicas, hosts, partitions, identity, state);
         List<PartitionReplica> interrupted = replicas.restore();
         raft.start();
         interrupted.forEach(replicas::reopen);

@@ -57,9 +57,19 @@ class InboundCallsTest {
         assertThat(answerToVote()).contains("is not open here");
     }
 
+    @Test
+    void shouldRefuseARemovedNode() {
+        assertThat(answerToVote("9-removed")).contains("was removed from the cluster");
+    }
+
     private String answerToVote() {
+        return answerToVote("2-other");
+    }
+
+    private String answerToVote(String candidate) {
         RequestVoteRequestProto vote = RequestVoteRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(RaftPeerId.valueOf(candidate).toByteString())
                         .setReplyId(SELF.toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
                                 .setId(RaftGroupId.randomId().toByteString())))

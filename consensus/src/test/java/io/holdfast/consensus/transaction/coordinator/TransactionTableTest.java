@@ -10,6 +10,7 @@ import static io.holdfast.internal.v1.TransactionVerdict.TRANSACTION_VERDICT_TOO
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.ProducerIdSpace;
+import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.partition.TableReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.Participant;
@@ -78,6 +79,21 @@ class TransactionTableTest {
                 .hasSize(3)
                 .allMatch(ProducerIdSpace::isTransactional)
                 .allMatch(id -> ProducerIdSpace.shardOf(id) == 5);
+    }
+
+    @Test
+    void shouldNotRepeatTheIdsOfLostEntriesAfterARecovery() throws IOException {
+        ProducerEpoch lost = open("a").getNext();
+        long lostNumber = enlist(lost, 0, 1).getStamp().getNumber();
+        replica.restart();
+
+        replica.table().recovered(new Recovery(1), nowMs);
+        restart();
+
+        ProducerEpoch next = open("a").getNext();
+        assertThat(next.getProducerId()).isGreaterThan(lost.getProducerId());
+        assertThat(enlist(next, 0, 1).getStamp().getNumber()).isGreaterThan(lostNumber);
+        assertThat(apply(by(lost).setCommit(true)).getCommitted()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
     }
 
     @Test
