@@ -49,7 +49,7 @@ public final class MovingNode implements Closeable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final PayloadReaders readers = new PayloadReaders(1);
     private final Path folder;
-    private final StateTables tables;
+    final StateTables tables;
     private final RatisHost raft;
     private SharedHosts shared;
     private Step failing;

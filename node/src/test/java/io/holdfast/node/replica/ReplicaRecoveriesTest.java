@@ -21,6 +21,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,6 +74,10 @@ class ReplicaRecoveriesTest {
                         .setSealedForRecovery(recovery)
                         .build());
         restart();
+        if (engine == PARTITION_ENGINE_RATIS) { // it takes a checkpoint when it stops
+            node.tables.write(new StateTables.Update().delete(StateTables.Table.CHECKPOINTS, group.bytes()));
+            restart();
+        }
         assertThat(replica().highWatermark()).as("applied records").isZero();
         sealAndReport();
 
