@@ -202,11 +202,12 @@ public final class TopicPlan {
         return takers;
     }
 
-    /** In the order of the states. */
+    /** In the order of the states. Leaves out the nodes that a recovery has declared lost. */
     private static List<NodeRow> nodes(MetadataImage image, IntPredicate which, List<NodeState> states) {
         return states.stream()
                 .flatMap(state -> image.nodes().values().stream()
                         .filter(node -> which.test(node.getNodeId())
+                                && !image.clusterNodes().isLost(node.getNodeId())
                                 && image.clusterNodes().state(node.getNodeId()) == state))
                 .toList();
     }

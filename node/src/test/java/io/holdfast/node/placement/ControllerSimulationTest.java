@@ -65,6 +65,13 @@ class ControllerSimulationTest {
         }
     }
 
+    @Test
+    void aNodeThatDiesAfterThePlanTakesNoMajority() throws IOException {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            new World(seed, 3, 6, 3).shrinkWhileANodeDies();
+        }
+    }
+
     private static final class World {
         private final int seed;
         private final Random random;
@@ -77,7 +84,6 @@ class ControllerSimulationTest {
         private int controllerKnows;
         private long time;
         private long records;
-        private boolean isSettling;
 
         World(int seed, int nodeCount, int partitions, int nodesMax) throws IOException {
             this.seed = seed;
@@ -114,6 +120,26 @@ class ControllerSimulationTest {
             checkEnd();
         }
 
+        void shrinkWhileANodeDies() throws IOException {
+            setReplicas(3);
+            settle();
+            setReplicas(1);
+            plan(now());
+            commit(onTheWay.remove(0));
+            anyNode().up = false;
+            nodes.values().forEach(node -> node.knows = history.size() - 1);
+            for (Group group : groups) {
+                group.elect();
+                for (int i = 0; i < STEPS; i++) {
+                    group.lead(anyNode());
+                }
+                assertThat(group.reigns())
+                        .as("seed %d: %s has a leader", seed, group.id)
+                        .isTrue();
+            }
+            run(0);
+        }
+
         private void step() throws IOException {
             switch (random.nextInt(12)) {
                 case 0 -> operator();
@@ -144,11 +170,7 @@ class ControllerSimulationTest {
                 return;
             }
             if (random.nextInt(4) == 0 && now().nodes().size() >= 3) {
-                commit(MetadataCommand.newBuilder()
-                        .setUpdateTopic(UpdateTopicCommand.newBuilder()
-                                .setName("t")
-                                .setReplicas(random.nextInt(3) == 0 ? 1 : 3))
-                        .build());
+                setReplicas(random.nextInt(3) == 0 ? 1 : 3);
                 return;
             }
             int node = anyNode().id;
@@ -164,6 +186,12 @@ class ControllerSimulationTest {
             commit(MetadataCommand.newBuilder()
                     .setSetNodeState(
                             SetNodeStateCommand.newBuilder().setNodeId(node).setState(state))
+                    .build());
+        }
+
+        private void setReplicas(int replicas) throws IOException {
+            commit(MetadataCommand.newBuilder()
+                    .setUpdateTopic(UpdateTopicCommand.newBuilder().setName("t").setReplicas(replicas))
                     .build());
         }
 
@@ -402,13 +430,7 @@ class ControllerSimulationTest {
             }
 
             private void begin(List<Peer> desired) {
-                if (!isSettling
-                        && members.size() > 2
-                        && members.stream().allMatch(this::answers)
-                        && random.nextBoolean()) {
-                    int dying = List.copyOf(members).get(random.nextInt(members.size()));
-                    machine(dying).up = dying == leader; // a follower dies between the plan and the step
-                }
+
                 if (desired.stream().noneMatch(peer -> peer.nodeId() == leader)) {
                     for (Peer heir : desired) {
                         if (members.contains(heir.nodeId())
@@ -515,7 +537,7 @@ class ControllerSimulationTest {
 
         /** Everybody is well and does what is to be done, until nothing is left to do. */
         private void settle() throws IOException {
-            isSettling = true;
+
             nodes.values().forEach(node -> {
                 node.up = true;
                 node.givenUp = false;

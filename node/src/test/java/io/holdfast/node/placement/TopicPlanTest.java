@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.ClusterNodes;
+import io.holdfast.consensus.metadata.MetadataCommands;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.internal.v1.BeginRecoveryCommand;
 import io.holdfast.internal.v1.CreateTopicCommand;
+import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.PartitionKeys;
 import io.holdfast.v1.SplitOff;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -104,6 +109,21 @@ class TopicPlanTest {
                     .allSatisfy(one -> assertThat(one.getReplicaNodesList())
                             .containsExactlyInAnyOrderElementsOf(digits(expected)));
         }
+    }
+
+    @Test
+    void shouldPlaceNothingOnNodesThatWereDeclaredLost() throws IOException {
+        NavigableMap<Integer, NodeRow> rows = new TreeMap<>(image(3).nodes());
+        MetadataCommand recovery = MetadataCommand.newBuilder()
+                .setBeginRecovery(
+                        BeginRecoveryCommand.newBuilder().addLost(rows.get(2)).addLost(rows.get(3)))
+                .build();
+        MetadataImage image = MetadataCommands.apply(image(3), 10, 0, recovery, MetadataReply.newBuilder());
+
+        assertThat(TopicPlan.plan(image, 1, id -> id != 1, "t", 1, 0, 1)
+                        .getAssignments(0)
+                        .getReplicaNodesList())
+                .containsExactly(1);
     }
 
     private static List<Integer> digits(String text) {
