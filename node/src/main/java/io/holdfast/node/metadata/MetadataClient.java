@@ -77,6 +77,7 @@ public final class MetadataClient {
         CompletableFuture<MetadataReply> result = new CompletableFuture<>();
         attempt(
                 () -> replica.group().isLeader() ? replica.submit(stamped) : forward(stamped, deadline),
+                System.nanoTime(),
                 deadline,
                 result);
         return result;
@@ -90,6 +91,7 @@ public final class MetadataClient {
         CompletableFuture<MetadataImage> result = new CompletableFuture<>();
         attempt(
                 () -> replica.isLed() ? replica.current() : follower.current(),
+                System.nanoTime(),
                 System.nanoTime() + timeout.toNanos(),
                 result);
         return result;
@@ -181,7 +183,8 @@ public final class MetadataClient {
                 .hello(request));
     }
 
-    private <T> void attempt(Supplier<CompletableFuture<T>> action, long deadline, CompletableFuture<T> result) {
+    private <T> void attempt(
+            Supplier<CompletableFuture<T>> action, long began, long deadline, CompletableFuture<T> result) {
         action.get().whenComplete((answer, failure) -> {
             if (answer != null) {
                 result.complete(answer);
@@ -191,9 +194,10 @@ public final class MetadataClient {
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             boolean again = cause instanceof Refusal refusal
                     && refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
-                    && System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MS) < deadline;
+                    && System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MS) < deadline
+                    && !MissingMajority.endsRetries(state, GroupId.METADATA, began, deadline);
             if (again) {
-                timer.schedule(() -> attempt(action, deadline, result), RETRY_MS, TimeUnit.MILLISECONDS);
+                timer.schedule(() -> attempt(action, began, deadline, result), RETRY_MS, TimeUnit.MILLISECONDS);
             } else {
                 result.completeExceptionally(
                         cause == null

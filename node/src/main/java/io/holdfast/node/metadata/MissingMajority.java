@@ -23,6 +23,8 @@ public final class MissingMajority {
             ErrorReason.ERROR_REASON_NOT_LEADER,
             ErrorReason.ERROR_REASON_DEADLINE_EXPIRED);
 
+    private static final double SHARE_FOR_THE_ANSWER = 0.25;
+
     private MissingMajority() {}
 
     /** The cause of a failed future, explained if it is a refusal. */
@@ -59,7 +61,7 @@ public final class MissingMajority {
     /** What an operator must know about a group; empty if it has a majority, or gets one by itself. */
     public static String describe(String name, GroupHealth health) {
         boolean isLost = health.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_LOST;
-        if (!isLost && health.condition() != GroupCondition.GROUP_CONDITION_MAJORITY_DOWN) {
+        if (!isMissing(health)) {
             return "";
         }
         String nodes = health.voters().stream()
@@ -69,6 +71,17 @@ public final class MissingMajority {
                 .collect(Collectors.joining(", "));
         return "run `holdfast doctor`: " + name + (isLost ? " has lost its majority (" : " has no majority (") + nodes
                 + ")";
+    }
+
+    /** Whether to stop the retries of a request early, so that the explanation reaches the caller before its deadline. */
+    public static boolean endsRetries(ClusterState state, GroupId group, long beganNanos, long deadlineNanos) {
+        return deadlineNanos - System.nanoTime() < (deadlineNanos - beganNanos) * SHARE_FOR_THE_ANSWER
+                && isMissing(state.health().of(group));
+    }
+
+    private static boolean isMissing(GroupHealth health) {
+        return health.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_LOST
+                || health.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_DOWN;
     }
 
     private static String trouble(int node, ReplicaState state) {

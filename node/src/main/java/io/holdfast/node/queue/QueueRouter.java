@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.QueueNodeServiceGrpc;
 import io.holdfast.internal.v1.QueueNodeServiceGrpc.QueueNodeServiceFutureStub;
 import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
@@ -211,7 +212,10 @@ final class QueueRouter {
             } else if (leftMs <= PAUSE_MS && damage.isPresent()) { // an empty answer would say that no record is ready
                 result.completeExceptionally(damage.get());
             } else if (leftMs <= PAUSE_MS && answered == 0 && !failures.isEmpty()) {
-                result.completeExceptionally(refusal(failures.get(0).getError()));
+                GroupId first =
+                        GroupId.ofPartition(group.getTopicId(), failures.get(0).getPartition());
+                result.completeExceptionally(MissingMajority.explain(
+                        state, first, refusal(failures.get(0).getError())));
             } else if (leftMs <= 0) {
                 result.complete(List.of());
             } else if (!failures.isEmpty()) {

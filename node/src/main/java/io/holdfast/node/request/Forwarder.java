@@ -223,6 +223,7 @@ public final class Forwarder {
         /** Sends the request to an address. Null to run on this node, even if another one leads. */
         private final @Nullable Function<String, CompletableFuture<T>> remote;
 
+        private final long beganNanos = System.nanoTime();
         private final long deadlineNanos;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private int tries;
@@ -304,7 +305,9 @@ public final class Forwarder {
         }
 
         private boolean mayRetry(Throwable failure) {
-            if (context.isForwarded() || System.nanoTime() + RETRY_NANOS - deadlineNanos > 0) {
+            if (context.isForwarded()
+                    || System.nanoTime() + RETRY_NANOS - deadlineNanos > 0
+                    || MissingMajority.endsRetries(state, group, beganNanos, deadlineNanos)) {
                 return false;
             }
             Throwable cause = FutureFailures.of(failure);
