@@ -80,9 +80,11 @@ class FixtureWriterTest {
                 }
                 StoredLetters letters = new StoredLetters(client);
                 letters.writeFirst();
+                new StoredBackupHolds(client).writeFirst();
                 node.stop(PATIENCE);
                 cluster.start(PATIENCE);
                 letters.writeSecond();
+                new StoredBackupHolds(client).writeSecond();
                 node.kill();
                 zip(
                         node.dataDirectory(),

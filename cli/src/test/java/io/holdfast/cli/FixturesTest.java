@@ -141,6 +141,7 @@ class FixturesTest {
     void shouldSendTheLettersOfDeletedQueuesFromACheckpointAndTheLog() throws Exception {
         try (Node node = OneNode.start(unzip(3, "ratis-letters"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredBackupHolds(client).assertStored();
             new StoredLetters(client).assertLettersArrive();
         }
     }

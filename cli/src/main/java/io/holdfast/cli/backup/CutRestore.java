@@ -71,10 +71,11 @@ final class CutRestore {
             }
         }
         for (CutPart.GroupOfTopic one : cut.deletedGroups()) {
-            groups.attemptIfComplete(
-                    "the deletion of queue group " + one.group(),
-                    one.topic(),
-                    () -> client.queueGroups().delete(one.topic(), one.group()));
+            groups.attemptIfComplete("the deletion of queue group " + one.group(), one.topic(), () -> {
+                // A paused group would not make letters of its expired records.
+                client.queueGroups().update(one.topic(), one.group(), config -> config.paused(false));
+                client.queueGroups().delete(one.topic(), one.group());
+            });
         }
     }
 

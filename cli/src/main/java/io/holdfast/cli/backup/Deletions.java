@@ -9,7 +9,7 @@ final class Deletions {
 
     static boolean explain(HoldfastException failure) {
         return switch (failure.reason()) {
-            case TOPIC_NOT_FOUND, TOPIC_DELETED, GROUP_NOT_FOUND, SNAPSHOT_NOT_FOUND -> true;
+            case TOPIC_NOT_FOUND, TOPIC_DELETED, GROUP_NOT_FOUND, QUEUE_NOT_FOUND, SNAPSHOT_NOT_FOUND -> true;
             default -> false;
         };
     }

@@ -104,6 +104,10 @@ final class GroupRestore {
             if (e.isRetryable()) {
                 throw e;
             } // the cluster is not available, so each further group would wait as long
+            if (failures.isEmpty() && Deletions.explain(e)) { // such as a queue that has expired
+                Output.error("left out " + what + ", whose topic, queue or group is deleted");
+                return;
+            }
             failures.add(what + ": " + e.getMessage());
             incomplete.addAll(topics);
         }

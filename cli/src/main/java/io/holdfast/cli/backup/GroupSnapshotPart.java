@@ -21,7 +21,7 @@ record GroupSnapshotPart(
         String name, String topic, String group, String expireTime, Map<String, String> labels, List<byte[]> states) {
 
     /** Reads all snapshots. One that expires or is deleted meanwhile is left out. */
-    static List<GroupSnapshotPart> read(HoldfastClient client) {
+    static List<GroupSnapshotPart> read(HoldfastClient client) throws StaleCutException {
         List<GroupSnapshotPart> parts = new ArrayList<>();
         for (GroupSnapshot one : client.backups().snapshots()) {
             try {
@@ -33,6 +33,10 @@ record GroupSnapshotPart(
                         new TreeMap<>(one.labels()),
                         client.backups().exportSnapshot(one.name())));
             } catch (HoldfastException e) {
+                if (e.isRetryable()) {
+                    throw new StaleCutException(
+                            "the state of snapshot " + one.name() + " is not known: " + e.getMessage());
+                }
                 if (!Deletions.explain(e)) {
                     throw e;
                 }
@@ -59,7 +63,9 @@ record GroupSnapshotPart(
 
     private void restore(HoldfastClient client) {
         Instant expires = Instant.parse(expireTime);
-        if (!expires.isAfter(Instant.now())) {
+        // With more states than partitions, it belonged to an earlier topic of this name.
+        if (!expires.isAfter(Instant.now())
+                || states.size() > client.topics().get(topic).config().partitions()) {
             return;
         }
         try {

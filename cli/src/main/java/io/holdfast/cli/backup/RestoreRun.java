@@ -99,7 +99,9 @@ final class RestoreRun {
         GroupRestore groups = new GroupRestore(client, choice, cut);
         sessions.run(client, groups);
         for (TopicPart topic : choice.parts()) {
-            restoreScheduled(topic, groups);
+            if (topics.config(topic).subjects().isEmpty()) {
+                restoreScheduled(topic, groups);
+            }
             groups.restoreQueueGroups(topic, ends);
         }
         GroupSnapshotPart.restore(client, choice, groups);
@@ -109,6 +111,17 @@ final class RestoreRun {
             groups.restoreConsumerGroups(ends);
         }
         cut.restoreRest(groups);
+        for (TopicPart topic : choice.parts()) {
+            List<String> subjects = topics.config(topic).subjects();
+            if (!subjects.isEmpty() && choice.records().scheduled().containsKey(topic.name())) {
+                // An overdue record is appended at once. It reaches bound queues only if its topic lists the subject.
+                groups.attempt(
+                        "the subjects of topic " + topic.name(),
+                        List.of(),
+                        () -> client.topics().update(topic.name(), config -> config.subjects(subjects)));
+                restoreScheduled(topic, groups);
+            }
+        }
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
             groups.restoreSettings(choice.newName(topic.name()), topics.config(topic));
         }

@@ -22,6 +22,7 @@ import io.holdfast.node.queue.QueueGroupOperations;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.CommitPauses;
+import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PartitionCut;
@@ -201,14 +202,25 @@ final class ClusterCut {
             DeclaredQueue queue = image.namespaces().queueOf(group);
             cut.addQueueGroups(queue == null ? one : one.setQueue(queue));
         }
-        for (DrainingGroupRow row : image.draining().ofTopic(topic.getTopicId())) {
-            GroupRow group = row.getGroup().toBuilder()
-                    .setTopic(cut.getTopic().getName())
-                    .setName(deletedName(row.getGroup().getGroupId()))
-                    .clearEntry()
-                    .build();
-            cut.addQueueGroups(
-                    groupCut(topic, group, row.getPartitionsList()::contains).setDeleted(true));
+        List<DrainingGroupRow> draining = image.draining().ofTopic(topic.getTopicId());
+        for (DrainingGroupRow row : draining) {
+            QueueGroupCut.Builder one = groupCut(topic, row.getGroup(), row.getPartitionsList()::contains)
+                    .setDeleted(true);
+            String name = cut.getTopic().getName();
+            one.getGroupBuilder().setTopic(name).clearEntry();
+            if (row.hasQueue() && cut.getDeleted() && draining.size() == 1) {
+                // The declaration says whether the letters wait for a full queue. The group knows their namespace.
+                one.getQueueBuilder()
+                        .setDeclaration(row.getQueue().toBuilder()
+                                .setNamespace(DeclaredNames.ROOT)
+                                .setName(name))
+                        .getLoggedBuilder()
+                        .setTopic(name)
+                        .setGroup(DeclaredNames.GROUP);
+            } else {
+                one.getGroupBuilder().setName(deletedName(row.getGroup().getGroupId()));
+            }
+            cut.addQueueGroups(one);
         }
         return cut;
     }
