@@ -264,6 +264,20 @@ class SessionTableTest {
     }
 
     @Test
+    void shouldNotExportThePacketIdOfAMessageInTheOutbox() {
+        long epoch = connect(first, claim(60)).getEpoch();
+        receive(epoch, 1);
+        close(first, epoch, false, 60);
+
+        SessionRow exported = new SessionReads(table, nowMs)
+                .read(ReadSessionsRequest.newBuilder().setExportAfter("").build())
+                .getRows(0);
+
+        assertThat(row().getReceivedList()).hasSize(1);
+        assertThat(exported.getReceivedList()).isEmpty();
+    }
+
+    @Test
     void shouldBoundTheOutboxAndThePacketIdsOfASession() {
         quota = quota.toBuilder().setOutboxBytes(1).build();
         long epoch = connect(first, claim(60)).getEpoch();

@@ -6,10 +6,12 @@ import io.holdfast.internal.v1.Participant;
 import io.holdfast.internal.v1.TransactionEnlist;
 import io.holdfast.internal.v1.TransactionOpen;
 import io.holdfast.v1.TransactionRef;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionCoordinatorTest {
@@ -44,5 +46,42 @@ class TransactionCoordinatorTest {
 
         assertThat(endedAtMs).hasSize(1);
         assertThat(endedAtMs.get(0)).isBetween(TIMEOUT_MS, TIMEOUT_MS + 500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5000, 0", "500, 1"})
+    void shouldCommitNothingDuringAPauseOrReportIt(long limitMs, int commits) {
+        network.heal();
+        TransactionCoordinator coordinator = shard.coordinator();
+        TransactionOpen terms = TransactionOpen.newBuilder()
+                .setTimeoutMs(TIMEOUT_MS)
+                .setIdsMax(1)
+                .build();
+        TransactionEnlist enlist = TransactionEnlist.newBuilder()
+                .addParticipants(Participant.getDefaultInstance())
+                .build();
+        TransactionRef caller = await(coordinator.open(
+                        TransactionRef.newBuilder().setId("waits").build(), terms))
+                .next();
+        await(coordinator.enlist(caller, enlist));
+        long before = await(coordinator.pauseCommits(1, Duration.ofMillis(limitMs)));
+
+        CompletableFuture<?> commit = coordinator.end(caller, true);
+        while (network.nowMs() < 3000) {
+            network.step();
+        }
+
+        assertThat(endedAtMs).hasSize(commits);
+        assertThat(await(coordinator.resumeCommits(1))).isEqualTo(before + commits);
+        await(commit);
+        assertThat(endedAtMs).hasSize(1);
+    }
+
+    private <T> T await(CompletableFuture<T> result) {
+        while (!result.isDone() && network.nowMs() < TIMEOUT_MS) {
+            network.step();
+        }
+        assertThat(result).isCompleted();
+        return result.join();
     }
 }
