@@ -2,14 +2,25 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.client.BackupCuts;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.TopicPartition;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Restores a {@link CutPart}. */
 final class CutRestore {
+    /** A new cluster raises its feature level a moment after its start. */
+    private static final int LEVEL_LOOKS = 50;
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+
     private final HoldfastClient client;
     private final BackupCuts cuts;
     private final RestoreChoice choice;
@@ -23,6 +34,35 @@ final class CutRestore {
         cut = CutPart.in(choice.positions());
         queues = cut.queues().stream()
                 .collect(Collectors.groupingBy(parts -> new CutPart.GroupOfTopic(parts.topic(), parts.group())));
+    }
+
+    /** @throws IOException if the cluster could not take the chosen parts */
+    void checkFeatureLevel() throws IOException {
+        boolean isNeeded = choice.isWhole()
+                ? !Stream.of(cut.queues(), cut.unrelayed(), cut.interest(), cut.deletedGroups())
+                        .allMatch(List::isEmpty)
+                : cut.queues().stream()
+                        .anyMatch(one -> choice.topics().containsKey(one.topic())
+                                && !one.settled().isEmpty());
+        for (int looks = 0; isNeeded && isLevelTooLow(); looks++) {
+            if (looks == LEVEL_LOOKS) {
+                throw new IOException(
+                        "install the new version on all nodes, then run holdfast cluster upgrade: this backup needs feature level "
+                                + AtomicCut.FEATURE_LEVEL);
+            }
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        }
+    }
+
+    private boolean isLevelTooLow() {
+        try {
+            return client.cluster().describe().featureLevel() < AtomicCut.FEATURE_LEVEL;
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                throw e;
+            }
+            return false; // the restore of a topic needs no permission on the cluster
+        }
     }
 
     boolean isDeleted(QueueGroupPart group) {

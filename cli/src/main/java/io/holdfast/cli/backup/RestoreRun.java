@@ -72,6 +72,7 @@ final class RestoreRun {
         if (!check.problems().isEmpty()) {
             throw new IOException(String.join("; ", check.problems()));
         }
+        new CutRestore(client, choice).checkFeatureLevel();
         return topics.plan();
     }
 

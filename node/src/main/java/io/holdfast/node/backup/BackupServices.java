@@ -23,7 +23,8 @@ public final class BackupServices implements AutoCloseable {
                         .unary(BackupCutServiceGrpc.getHoldDeletionsMethod(), checked(holds::hold))
                         .unary(
                                 BackupCutServiceGrpc.getTakeCutMethod(),
-                                checked((context, request) -> new ClusterCut(node, partitions).take(pauses, request)))
+                                checked((context, request) ->
+                                        new ClusterCut(node, partitions).take(context, pauses, request)))
                         .unary(BackupCutServiceGrpc.getReadHeldMethod(), checked(holds::read))
                         .unary(
                                 BackupCutServiceGrpc.getRestoreProgressMethod(),

@@ -66,12 +66,13 @@ final class ClusterCut {
         this.partitions = partitions;
     }
 
-    CompletableFuture<TakeCutResponse> take(CommitPauses pauses, TakeCutRequest request) {
+    CompletableFuture<TakeCutResponse> take(RequestContext context, CommitPauses pauses, TakeCutRequest request) {
         long waitMs = Durations.toMillis(request.getCommitWait());
         if (waitMs <= 0 || waitMs > COMMIT_WAIT_MAX.toMillis()) {
             throw Refusal.invalid("set commit_wait to between 1 ms and " + COMMIT_WAIT_MAX.toSeconds() + " s");
         }
         checkNoSplit(node.state().image()); // so that no commit waits in vain
+        node.access().audit(context, "TakeCut", List.of());
         return pauses.during(
                         Duration.ofMillis(waitMs),
                         () -> metadata()

@@ -56,6 +56,10 @@ final class HoldOperations implements AutoCloseable {
         if (request.getHoldId() == 0) {
             throw Refusal.invalid("set hold_id to a random number above 0");
         }
+        if (!request.getRelease()
+                && node.state().image().holds().generation(request.getHoldId()).isEmpty()) {
+            node.access().audit(context, "HoldDeletions", List.of());
+        }
         BackupHoldCommand.Builder command = BackupHoldCommand.newBuilder()
                 .setHoldId(request.getHoldId())
                 .setSchedules(request.getSchedules())
