@@ -92,6 +92,7 @@ final class RecoverCommand implements Callable<Integer> {
             return false;
         }
         admin.start(plan);
+        admin.start(plan); // for topics that were placed on the lost nodes while the first call removed them
         return true;
     }
 

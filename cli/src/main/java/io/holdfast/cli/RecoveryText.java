@@ -41,7 +41,7 @@ final class RecoveryText {
 
     /** Shards of groups, sessions and transactions have state instead of records. */
     private static boolean isShard(RecoveryPlan.Partition partition) {
-        return partition.topic().startsWith("__holdfast") && partition.lastAppendTime() == null;
+        return partition.topic().startsWith("__") && partition.lastAppendTime() == null;
     }
 
     static void printResult(RecoveryPlan plan, List<RecoveryAdmin.Abort> aborts) {

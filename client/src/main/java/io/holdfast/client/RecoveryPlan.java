@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a recovery would do.
  *
- * @param id stands for the lost data directories, the partitions and their survivors
+ * @param id stands for the lost data directories, the skip and the partitions that start empty
  * @param lostNodes as requested
  * @param skip as requested
  * @param acceptEmpty as requested

@@ -85,7 +85,8 @@ final class RecoveryOperations {
                             .map(row -> ask(context, image, row)
                                     .thenAccept(answer -> answer.ifPresent(one -> answers.put(row.getNodeId(), one))))
                             .toList())
-                    .thenApplyAsync(all -> new RecoveryPlanner(image, request, answers), node.executor());
+                    .thenCompose(all -> metadata.current(context.left()))
+                    .thenApplyAsync(later -> new RecoveryPlanner(image, later, request, answers), node.executor());
         });
     }
 
@@ -191,7 +192,7 @@ final class RecoveryOperations {
         }
         if (!plan.getPlanId().equals(confirmedId)) {
             throw Refusal.invalid(
-                    "plan the recovery again: the lost nodes, the partitions or their survivors have changed");
+                    "plan the recovery again: the lost nodes, or the partitions without a survivor, have changed");
         }
         return metadata.submit(
                         MetadataCommand.newBuilder()

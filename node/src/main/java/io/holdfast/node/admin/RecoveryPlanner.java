@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the partitions that have lost their majority, from the answers of the nodes. A pure function of its constructor's arguments. */
@@ -52,8 +53,13 @@ final class RecoveryPlanner {
     /** What a running node has said about itself and its replicas. */
     record Answer(NodeRow node, List<ListedSurvivor> replicas) {}
 
-    /** @param answers by node id */
-    RecoveryPlanner(MetadataImage image, PlanRecoveryRequest request, Map<Integer, Answer> answers) {
+    /**
+     * @param image from before the answers
+     * @param later from after the answers
+     * @param answers by node id
+     */
+    RecoveryPlanner(
+            MetadataImage image, MetadataImage later, PlanRecoveryRequest request, Map<Integer, Answer> answers) {
         this.image = image;
         this.request = request;
         this.named = new TreeSet<>(request.getLostNodesList());
@@ -64,8 +70,10 @@ final class RecoveryPlanner {
                 .values()
                 .forEach(node -> noteIfLost(MetadataImage.peer(node).name()));
         for (TopicRow topic : image.topics().values()) {
-            for (int p = 0; p < topic.getAssignmentsCount(); p++) {
-                examine(topic, p);
+            if (later.topic(topic.getTopicId()) != null) {
+                for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+                    examine(topic, p);
+                }
             }
         }
         lost.forEach(name -> command.addLost(MetadataImage.row(Peer.of(name, ""))));
@@ -80,8 +88,10 @@ final class RecoveryPlanner {
         Hasher id = Hashing.farmHashFingerprint64().newHasher().putLong(command.getSkip());
 
         lost.forEach(id::putUnencodedChars);
-        plan.getPartitionsList()
-                .forEach(one -> id.putBytes(one.getPartition().toByteArray()).putInt(one.getSurvivorNode()));
+        // Not the other partitions, because running clients create and delete queues.
+        plan.getPartitionsList().stream()
+                .filter(one -> one.getSurvivorNode() == 0)
+                .forEach(one -> id.putBytes(one.getPartition().toByteArray()));
         return plan.clone()
                 .setPlanId(id.hash().toString())
                 .addAllObstacles(obstacles)
@@ -150,10 +160,14 @@ final class RecoveryPlanner {
             List<Integer> awaited = Recoveries.awaitedNodes(image, partition.getRecovery());
             return awaited.isEmpty() || awaited.stream().anyMatch(this::isGone);
         }
-        if (Collections.disjoint(Recoveries.holders(partition), named)
-                && (best == null
-                        || best.getVoterSetsList().stream()
-                                .allMatch(voters -> Collections.disjoint(voters.getNamesList(), lost)))) {
+        boolean hasLostVoter = best != null
+                && best.getVoterSetsList().stream()
+                        .anyMatch(voters -> !Collections.disjoint(voters.getNamesList(), lost));
+        // A survivor that lags may not know the lost voters. The answers about a group that works can be of different
+        // moments.
+        if (!hasLostVoter
+                && (Collections.disjoint(Recoveries.holders(partition), named)
+                        || replicas.stream().anyMatch(ListedSurvivor::getKnowsLeader))) {
             return false;
         }
         return best == null
@@ -163,12 +177,14 @@ final class RecoveryPlanner {
 
     /** How many of the voters can vote, now or when their nodes return. */
     private long votes(VoterSet voters, List<ListedSurvivor> replicas) {
+        Set<Integer> usable = replicas.stream()
+                .filter(one -> !one.getIsSealed())
+                .map(one -> one.getSurvivor().getNodeId())
+                .collect(Collectors.toSet());
+        boolean mayHaveGrown = replicas.stream().anyMatch(ListedSurvivor::getKnowsLeader); // between the answers
         return voters.getNamesList().stream()
                 .filter(peer -> isAway(Peer.nodeIdOf(peer))
-                        || (runs(peer)
-                                && replicas.stream()
-                                        .anyMatch(one -> !one.getIsSealed()
-                                                && one.getSurvivor().getNodeId() == Peer.nodeIdOf(peer))))
+                        || (runs(peer) && (mayHaveGrown || usable.contains(Peer.nodeIdOf(peer)))))
                 .count();
     }
 

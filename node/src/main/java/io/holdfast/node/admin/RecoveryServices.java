@@ -1,16 +1,20 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.AbortForgottenResponse;
 import io.holdfast.internal.v1.ListSurvivorsResponse;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RecoveryNodeServiceGrpc;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.transaction.ForgottenTransactions;
+import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +43,9 @@ public final class RecoveryServices {
                                 RecoveryNodeServiceGrpc.getListSurvivorsMethod(),
                                 (context, request) -> opened.thenCompose(ok ->
                                                 node.metadata().applied(request.getMetadataVersion(), context.left()))
-                                        .thenApplyAsync(ok -> survivors(node.state(), replicas), workers))
+                                        .thenApplyAsync(
+                                                ok -> survivors(node.state(), replicas, request.getMetadataVersion()),
+                                                workers))
                         .unary(
                                 RecoveryNodeServiceGrpc.getAbortForgottenMethod(),
                                 (context, request) -> opened.thenCompose(ok -> transactions.abortAll())
@@ -47,7 +53,10 @@ public final class RecoveryServices {
                         .build());
     }
 
-    private static ListSurvivorsResponse survivors(ClusterState state, ReplicaRecoveries replicas) {
+    private static ListSurvivorsResponse survivors(ClusterState state, ReplicaRecoveries replicas, long version) {
+        state.image().topics().values().stream()
+                .filter(topic -> topic.getVersion() <= version)
+                .forEach(topic -> checkAdded(state, topic));
         ListSurvivorsResponse.Builder response = ListSurvivorsResponse.newBuilder();
         try {
             for (PartitionReplica replica : state.replicas().values()) {
@@ -57,5 +66,17 @@ public final class RecoveryServices {
             throw new UncheckedIOException(e);
         }
         return response.build();
+    }
+
+    /** The replicas of a new topic are added a moment after the metadata name them. They must not look lost. */
+    private static void checkAdded(ClusterState state, TopicRow topic) {
+        for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+            if (topic.getAssignments(p).getReplicaNodesList().contains(state.nodeId())
+                    && state.replica(MetadataImage.group(topic, p)) == null) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "it has not added its replicas of '" + topic.getName() + "' yet");
+            }
+        }
     }
 }

@@ -68,6 +68,7 @@ public final class ReplicaRecoveries {
                             .setTopicId(group.topicId())
                             .setPartition(group.partition()))
                     .setLastAppendMs(end.appendMs())
+                    .setKnowsLeader(handle.leaderNode() != 0)
                     .setIsSealed(replicas.recoverySeals().containsKey(group))
                     .setSurvivor(Survivor.newBuilder()
                             .setNodeId(state.nodeId())

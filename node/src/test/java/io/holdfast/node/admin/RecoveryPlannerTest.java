@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.DeleteTopicCommand;
 import io.holdfast.internal.v1.ListedSurvivor;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.NodeRow;
@@ -62,6 +63,19 @@ class RecoveryPlannerTest {
         assertThat(planner(2, 3).command().getLostList())
                 .map(NodeRow::getIncarnation)
                 .containsExactly("a", "a");
+    }
+
+    @Test
+    void shouldKeepAConfirmedPlanWhileTopicsChange() {
+        survives(1, "1-a 2-a 3-a");
+        String confirmed = planner(2, 3).plan().getPlanId();
+
+        metadata.apply(MetadataCommand.newBuilder()
+                .setDeleteTopic(DeleteTopicCommand.newBuilder().setName("orders")));
+        assertThat(planner(2, 3).plan().getPlanId()).isEqualTo(confirmed);
+
+        metadata.create("without-survivor", 1, 2);
+        assertThat(planner(2, 3).plan().getPlanId()).isNotEqualTo(confirmed);
     }
 
     @Test
@@ -140,6 +154,7 @@ class RecoveryPlannerTest {
 
     private RecoveryPlanner planner(Integer... lost) {
         return new RecoveryPlanner(
+                metadata.image(),
                 metadata.image(),
                 PlanRecoveryRequest.newBuilder().addAllLostNodes(List.of(lost)).build(),
                 answers);
