@@ -6,11 +6,13 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.ClientSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,11 +29,13 @@ class MetadataRecoveryIT {
             client.topics().create("kept", 1, 3);
             send(running, "kept");
             cluster.awaitCaughtUp(client, 2, "kept", 0, 10, PATIENCE);
+            cluster.awaitCaughtUp(client, 3, "kept", 0, 10, PATIENCE);
             String publicId = client.cluster().describe().id();
             run(1, "node", "recover", cluster.dataDirectory(2).toString(), "--yes");
             cluster.node(2).kill();
             long lostId = changeWithoutNode2(cluster);
             cluster.processes().kill();
+            assertReadableAlone(cluster);
 
             recover(
                     cluster.dataDirectory(2).toString(),
@@ -68,6 +72,21 @@ class MetadataRecoveryIT {
                             .anyMatch(partition -> partition.keys().split() != null));
             return id;
         }
+    }
+
+    /** Neither the topic nor its records need be in a checkpoint. */
+    private static void assertReadableAlone(TestCluster cluster) throws IOException {
+        cluster.node(3).start();
+        try (HoldfastClient alone = HoldfastClient.connectToAnyReplica(
+                ClientSettings.builder(cluster.address(3)).build())) {
+            await(
+                    "the survivor",
+                    PATIENCE,
+                    () -> alone.topics().offset(TopicPartition.of("kept", 0), Position.latest()) == 10);
+        }
+        assertThat(run(0, "consume", "kept", "--partition", "0", "--any-replica", "-a", cluster.address(3)))
+                .hasLineCount(10);
+        cluster.node(3).kill();
     }
 
     private static void recover(String chosen, String other) {

@@ -62,6 +62,11 @@ public final class ConnectOptions {
      * @throws HoldfastException if none of the host names can be resolved
      */
     public HoldfastClient connect() {
+        return connect(false);
+    }
+
+    /** @param toAnyReplica see {@link HoldfastClient#connectToAnyReplica} */
+    public HoldfastClient connect(boolean toAnyReplica) {
         Context from = context();
         List<String> chosen = addresses.stream().map(String::strip).toList();
         if (chosen.isEmpty()) {
@@ -76,11 +81,12 @@ public final class ConnectOptions {
                     WriteOutcome.NOT_APPLIED,
                     "check --address: no host is known as " + String.join(" or ", unknown));
         }
-        return HoldfastClient.connect(ClientSettings.builder(String.join(",", chosen))
+        ClientSettings settings = ClientSettings.builder(String.join(",", chosen))
                 .name("holdfast-cli")
                 .certificates(certificates(from))
                 .credentials(credentials(from))
-                .build());
+                .build();
+        return toAnyReplica ? HoldfastClient.connectToAnyReplica(settings) : HoldfastClient.connect(settings);
     }
 
     /** The context to use. None if an address is given, because certificates are valid for one cluster only. */

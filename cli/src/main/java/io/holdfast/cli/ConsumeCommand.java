@@ -123,8 +123,8 @@ final class ConsumeCommand implements Callable<Integer> {
             description = "Print only the records whose subject matches one of these filters, such as 'orders.eu.>'.")
     List<String> subjects = new ArrayList<>();
 
-    @Option(names = "--any-replica", description = "Read from any replica, even if it is behind the leader.")
-    boolean anyReplica;
+    @Mixin
+    AnyReplicaOption anyReplica = new AnyReplicaOption();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -142,7 +142,7 @@ final class ConsumeCommand implements Callable<Integer> {
         }
         if (group != null) {
             if (until != null
-                    || anyReplica
+                    || anyReplica.isSet()
                     || spec.commandLine().getParseResult().hasMatchedOption("--from")) {
                 throw new ParameterException(
                         spec.commandLine(),
@@ -159,7 +159,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 .subjects(subjects)
                 .mode(readMode())
                 .build();
-        try (HoldfastClient client = connect.connect()) {
+        try (HoldfastClient client = connect.connect(anyReplica.isSet())) {
             checkOffset(client.topics());
             print(client, settings);
         }
@@ -188,7 +188,7 @@ final class ConsumeCommand implements Callable<Integer> {
     }
 
     private ReadMode readMode() {
-        return anyReplica ? ReadMode.any() : ReadMode.leader();
+        return anyReplica.isSet() ? ReadMode.any() : ReadMode.leader();
     }
 
     private void print(HoldfastClient client, ReaderSettings settings) {

@@ -1,7 +1,9 @@
 package io.holdfast.cli;
 
+import com.google.common.base.Throwables;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.cli.log.PrintableTrace;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.text.Printable;
@@ -13,6 +15,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -23,6 +26,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class Failures {
     /** Class name that picocli puts before the message of an exception that it does not know. */
     private static final Pattern EXCEPTION_NAME = Pattern.compile("\\(?\\b(?:[a-z]+\\.)+[A-Z]\\w*Exception: ");
+
+    private static final Set<ErrorReason> WITHOUT_LEADER =
+            Set.of(ErrorReason.UNAVAILABLE, ErrorReason.NOT_LEADER, ErrorReason.DEADLINE_EXPIRED);
 
     private Failures() {}
 
@@ -59,7 +65,7 @@ final class Failures {
             return Main.EXIT_CONFIG;
         }
         if (failure instanceof HoldfastException) {
-            Output.error(name + ": " + failure.getMessage());
+            Output.error(name + ": " + failure.getMessage() + anyReplicaHint(failure, command));
             return Main.EXIT_FAILED;
         }
         if (failure instanceof LocalNode.StartFailure) {
@@ -67,8 +73,8 @@ final class Failures {
             return Main.EXIT_FAILED;
         }
         if (failure instanceof IOException || failure instanceof UncheckedIOException) {
-            Output.error(
-                    name + ": " + (failure instanceof FileSystemException file ? text(file) : failure.getMessage()));
+            Output.error(name + ": " + (failure instanceof FileSystemException file ? text(file) : failure.getMessage())
+                    + anyReplicaHint(failure, command));
             return Main.EXIT_FAILED;
         }
         if (failure instanceof IllegalArgumentException && failure.getMessage() != null) { // of invalid settings
@@ -76,6 +82,18 @@ final class Failures {
         }
         Output.errorText(PrintableTrace.of(failure));
         return Main.EXIT_FAILED;
+    }
+
+    /** Empty unless the command could do without the leader that it has missed. */
+    private static String anyReplicaHint(Exception failure, CommandLine command) {
+        boolean canHelp = command.getCommandSpec().findOption(AnyReplicaOption.NAME) != null
+                && !command.getParseResult().hasMatchedOption(AnyReplicaOption.NAME)
+                && Throwables.getCausalChain(failure).stream()
+                        .anyMatch(cause -> cause instanceof HoldfastException refusal
+                                && WITHOUT_LEADER.contains(refusal.reason()));
+        return canHelp
+                ? ". If the cluster has lost its majority, " + AnyReplicaOption.NAME + " reads from the survivors"
+                : "";
     }
 
     /** Prints nothing if the next program of a pipeline has stopped reading. */

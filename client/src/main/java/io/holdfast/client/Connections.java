@@ -24,10 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class Connections implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 80 << 20;
 
+    private static final Metadata.Key<String> ANY_REPLICA =
+            Metadata.Key.of("holdfast-any-replica", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ClientSettings settings;
+    private final boolean acceptsAnyReplica;
     /**
      * Threads of this client. The shared threads of gRPC live for a second after their last use, and the JVM takes 300 ms longer to exit
      * while a thread waits for the network.
@@ -44,6 +47,11 @@ final class Connections implements AutoCloseable {
     private volatile boolean closed;
 
     Connections(ClientSettings settings) {
+        this(settings, false);
+    }
+
+    Connections(ClientSettings settings, boolean acceptsAnyReplica) {
+        this.acceptsAnyReplica = acceptsAnyReplica;
         this.settings = settings;
         this.seeds = settings.addresses();
         Path certificates = settings.certificates();
@@ -95,6 +103,11 @@ final class Connections implements AutoCloseable {
         if (credentials != null) {
             Metadata headers = new Metadata();
             headers.put(AUTHORIZATION, credentials.header());
+            builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+        }
+        if (acceptsAnyReplica) {
+            Metadata headers = new Metadata();
+            headers.put(ANY_REPLICA, "true");
             builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
         }
         ManagedChannel channel = builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)

@@ -40,8 +40,8 @@ public final class HoldfastClient implements AutoCloseable {
     /** Closed last, because handlers of consumers may send records. */
     private final OpenParts producers = new OpenParts();
 
-    private HoldfastClient(ClientSettings settings) {
-        connections = new Connections(settings);
+    private HoldfastClient(ClientSettings settings, boolean acceptsAnyReplica) {
+        connections = new Connections(settings, acceptsAnyReplica);
         timer = new ClientTimer();
         callbacks = new Callbacks(timer);
         closing = new Closing(callbacks);
@@ -67,7 +67,15 @@ public final class HoldfastClient implements AutoCloseable {
 
     /** Returns at once and connects in the background. Calls wait for the connections that they need. */
     public static HoldfastClient connect(ClientSettings settings) {
-        return new HoldfastClient(settings);
+        return new HoldfastClient(settings, false);
+    }
+
+    /**
+     * Connects to get the data out of a cluster that has lost its majority. Lists, descriptions, offsets and {@link #backups() backups} come
+     * from any replica, and can be behind. A partition without a replica that answers looks empty. Give readers {@link ReadMode#any}.
+     */
+    public static HoldfastClient connectToAnyReplica(ClientSettings settings) {
+        return new HoldfastClient(settings, true);
     }
 
     /** Creates, describes, changes and deletes topics. */

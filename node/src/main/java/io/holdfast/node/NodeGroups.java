@@ -33,6 +33,7 @@ import io.holdfast.node.queue.ImagePolicies;
 import io.holdfast.node.queue.ParentGates;
 import io.holdfast.node.replica.GroupHosts;
 import io.holdfast.node.replica.Hibernation;
+import io.holdfast.node.replica.KnownCommits;
 import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.replica.ReplicaSeals;
@@ -162,6 +163,7 @@ final class NodeGroups {
         raft.start();
         base.nodeOperations.serve(hibernation, engineMove.handOvers());
         opened = hibernation.openAgain(threads.starters);
+        steps.started("known commits", new KnownCommits(base.data.resolve("commits"), state, metadata));
         follower.start();
         steps.started("metadata follower", follower);
     }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.AnyReplicaOption;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
@@ -44,6 +45,7 @@ public final class BackupCommand implements Runnable {
             description = "Backs up the whole cluster while it runs. Run it as often as you like.")
     int create(
             @Mixin ConnectOptions connect,
+            @Mixin AnyReplicaOption anyReplica,
             @Mixin PlaceOptions place,
             @Option(
                             names = "--partial",
@@ -51,28 +53,39 @@ public final class BackupCommand implements Runnable {
                                     + " backup fails unless the user may describe all topics and groups.")
                     boolean partial)
             throws IOException {
-        try (HoldfastClient client = connect.connect();
+        try (HoldfastClient client = connect.connect(anyReplica.isSet());
                 BackupStore store = place.open()) {
             String cluster = client.cluster().describe().id();
             BackupFolder.checkUsable(store, cluster); // before the lock is written there
             try (BackupStore.Hold hold = store.hold()) {
                 BackupRun run = new BackupRun(client, BackupFolder.openFor(store, cluster), hold, FILE_BYTES_MAX);
-                Snapshot made = run.run(partial);
+                Snapshot made = run.run(partial, anyReplica.isSet());
                 Output.line("backup of " + made.time() + ": "
                         + made.topics().size() + " topics, " + records(made)
                         + " records, "
                         + (made.queueGroups().size() + made.consumerGroups().size()) + " groups; copied "
                         + run.copiedRecords() + " records, " + run.copiedBytes() + " bytes");
                 made.sessionsText().ifPresent(Output::line);
-                noteIfPartial(made);
+                noteIfIncomplete(made);
             }
         }
         return 0;
     }
 
-    private static void noteIfPartial(Snapshot snapshot) {
+    private static void noteIfIncomplete(Snapshot snapshot) {
         if (snapshot.partial()) {
             Output.error(partialText(snapshot));
+        }
+        noteIfBehind(snapshot);
+    }
+
+    private static void noteIfBehind(Snapshot snapshot) {
+        List<String> lacks = snapshot.lacks();
+        if (lacks != null) {
+            Output.error(
+                    "the backup of " + snapshot.time()
+                            + " can be behind: it was read from any replica, so the last records and changes can be missing, and transactions can be partial");
+            lacks.forEach(lack -> Output.error("it lacks " + lack));
         }
     }
 
@@ -113,7 +126,8 @@ public final class BackupCommand implements Runnable {
             int scheduled,
             int queueGroups,
             int consumerGroups,
-            boolean partial) {
+            boolean partial,
+            boolean anyReplica) {
         static Summary of(Snapshot one) {
             int scheduled = one.scheduled().values().stream()
                     .mapToInt(Snapshot.ScheduledPart::records)
@@ -126,13 +140,14 @@ public final class BackupCommand implements Runnable {
                     scheduled,
                     one.queueGroups().size(),
                     one.consumerGroups().size(),
-                    one.partial());
+                    one.partial(),
+                    one.lacks() != null);
         }
     }
 
     private static Snapshot read(BackupFolder backups, String id) throws IOException {
         Snapshot one = backups.read(id);
-        noteIfPartial(one);
+        noteIfIncomplete(one);
         return one;
     }
 
@@ -240,6 +255,7 @@ public final class BackupCommand implements Runnable {
                 throw new ConfigException(
                         "add --partial, or choose another backup with --backup: " + partialText(whole.records()));
             }
+            noteIfBehind(whole.records());
             RestoreChoice choice = whole.with(only, replicas);
             RestoreRun run = new RestoreRun(client, backups, choice);
             List<String> inTheWay = run.inTheWay();

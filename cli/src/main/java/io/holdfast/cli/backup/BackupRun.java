@@ -78,11 +78,16 @@ final class BackupRun {
 
     /** @param mayBePartial whether to leave out what the user may not see. Otherwise the backup of such a user fails */
     Snapshot run(boolean mayBePartial) throws IOException {
+        return run(mayBePartial, false);
+    }
+
+    /** @param fromAnyReplica whether the client is connected to any replica */
+    Snapshot run(boolean mayBePartial, boolean fromAnyReplica) throws IOException {
         boolean partial = isPartial(mayBePartial);
         int level = client.cluster().describe().featureLevel();
         List<Snapshot> earlier = folder.list();
         copyAhead(earlier);
-        try (CutSource source = source(level)) {
+        try (CutSource source = fromAnyReplica ? new SurvivorCut(client, copier, earlier) : source(level)) {
             for (int cuts = 1; ; cuts++) {
                 try {
                     Snapshot snapshot = snapshot(source, level >= SESSIONS_LEVEL, earlier, partial, mayBePartial);
@@ -196,7 +201,8 @@ final class BackupRun {
                 retained,
                 partial,
                 finished,
-                finished == null ? null : TopicTimes.read(client, earlier, Instant.parse(finished.time())));
+                finished == null ? null : TopicTimes.read(client, earlier, Instant.parse(finished.time())),
+                source.lacks());
     }
 
     static String now() {

@@ -28,6 +28,11 @@ interface CutSource extends AutoCloseable {
     @Nullable
     CutPart finish(BackupCut cut) throws IOException;
 
+    /** Call it after the copy. See {@link Snapshot#lacks}. */
+    default @Nullable List<String> lacks() {
+        return null;
+    }
+
     @Override
     default void close() {}
 }

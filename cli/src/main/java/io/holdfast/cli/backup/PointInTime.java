@@ -115,7 +115,8 @@ final class PointInTime {
                 null,
                 first.partial(),
                 null,
-                null);
+                null,
+                first.lacks());
     }
 
     private Snapshot state() {
@@ -150,7 +151,8 @@ final class PointInTime {
                 earlier.retained(),
                 earlier.partial() || later.partial(),
                 CutPart.in(earlier).onlyOf(kept.keySet()),
-                null);
+                null,
+                later.lacks() == null ? earlier.lacks() : later.lacks());
     }
 
     private void chooseTopics(Predicate<String> isWanted) throws IOException {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param partial whether the backup has only what its user may see; false in backups of version 0.1, which did not check
  * @param cut null unless the cluster has taken the cut; see {@link AtomicCut}
  * @param topicTimes null without such a cut
+ * @param lacks null unless the backup was read from any replica, and can be behind. Then what it is known to lack, as texts
  */
 record Snapshot(
         String time,
@@ -49,7 +50,8 @@ record Snapshot(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CutPart cut,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TopicTimes topicTimes) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TopicTimes topicTimes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> lacks) {
 
     /**
      * @param settings in the form of a file for holdfast apply

@@ -2,6 +2,7 @@ package io.holdfast.cli.declare;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.AnyReplicaOption;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.security.Visibility;
@@ -45,13 +46,21 @@ public final class ExportCommand implements Callable<Integer> {
                     + " command fails unless the user may describe all topics and groups.")
     boolean partial;
 
+    @Mixin
+    AnyReplicaOption anyReplica = new AnyReplicaOption();
+
     @Override
     public Integer call() throws IOException {
-        try (HoldfastClient client = connect.connect()) {
+        try (HoldfastClient client = connect.connect(anyReplica.isSet())) {
             if (!partial) {
                 Visibility.of(client).requireComplete("the export");
             }
             Output.lines(of(client).toYaml().lines().toList());
+            if (anyReplica.isSet()) {
+                Output.error("the export can be behind: no majority has confirmed it");
+                AnyReplicaOption.unreadable(client)
+                        .forEach(partition -> Output.error("no replica of " + partition + " answers"));
+            }
         }
         return 0;
     }

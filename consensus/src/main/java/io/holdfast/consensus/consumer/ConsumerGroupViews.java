@@ -77,13 +77,13 @@ public final class ConsumerGroupViews {
 
     /** All groups, sorted by name. */
     public List<ConsumerGroup> list() {
-        return shard.ask(
+        return shard.askEvenIfHibernated(
                 table -> table.states().stream().map(ConsumerGroupViews::api).toList());
     }
 
     /** @throws Refusal if the group does not exist */
     public DescribeInShardResponse describe(String group) {
-        return shard.ask(table -> {
+        return shard.askEvenIfHibernated(table -> {
             ConsumerGroupState state = table.state(group);
             if (state == null) {
                 throw notFound(group);

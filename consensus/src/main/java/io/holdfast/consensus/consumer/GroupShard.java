@@ -16,6 +16,11 @@ public interface GroupShard extends Leadership {
     /** Once this completes, the state includes everything that was committed before the call. */
     CompletableFuture<Void> barrier();
 
+    /** Like {@link #ask}, but a hibernated replica answers too. */
+    default <T> T askEvenIfHibernated(Function<ConsumerGroupTable, T> question) {
+        return ask(question);
+    }
+
     /** Asks the replicated state a short question, under the state lock. */
     <T> T ask(Function<ConsumerGroupTable, T> question);
 }

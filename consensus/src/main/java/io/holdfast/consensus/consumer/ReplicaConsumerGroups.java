@@ -75,6 +75,11 @@ public final class ReplicaConsumerGroups extends ReplicaLeadership implements Re
         return replica().number(ConsumerGroupTable.TYPE, ConsumerGroupTable::size);
     }
 
+    @Override
+    public <T> T askEvenIfHibernated(Function<ConsumerGroupTable, T> question) {
+        return replica().isHibernated() ? replica().ask(ConsumerGroupTable.TYPE, question::apply) : ask(question);
+    }
+
     /** Asks the table of an open replica. */
     @Override
     public <T> T ask(Function<ConsumerGroupTable, T> question) {

@@ -204,6 +204,11 @@ final class SharedGroup implements ReplicatedGroup {
     }
 
     @Override
+    public void recallCommit(EntryId committed) {
+        onLoop(replica -> replica.member().recallCommit(committed.index(), committed.term()));
+    }
+
+    @Override
     public EntryId logEnd() {
         GroupView now = view;
         return now == null ? closedState.end() : now.end();

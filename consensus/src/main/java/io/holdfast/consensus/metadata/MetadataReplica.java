@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.CheckpointSource;
 import io.holdfast.consensus.raft.ClosedState;
+import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
@@ -134,6 +135,11 @@ public final class MetadataReplica {
     /** Raft index of the last command that the image includes. */
     public long appliedIndex() {
         return Math.max(group.appliedIndex(), followed.index());
+    }
+
+    /** The last entry that the replica has applied; null if its checkpoint includes that entry. */
+    public @Nullable EntryId appliedAfterCheckpoint() {
+        return machine.appliedAfterCheckpoint();
     }
 
     /** The voters that this node knows. */

@@ -35,6 +35,8 @@ public final class RecoveredMetadata {
         MetadataImage image = stored.image().with(index, stored.image().events().with(context));
         MetadataImageRow.Builder row = image.toRow(index, stored.last().term() + 1, context.nowMs()).toBuilder();
         raiseCounters(row, image);
+        row.getBackupHoldsBuilderList()
+                .forEach(hold -> hold.setGeneration(index)); // a running backup must take a new cut
         for (TopicRow.Builder topic : row.getTopicsBuilder().getTopicsBuilderList()) {
             overruleLostSplits(topic, index);
             decideHandOvers(topic, engines, index);

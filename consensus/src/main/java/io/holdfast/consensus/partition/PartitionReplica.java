@@ -138,6 +138,12 @@ public final class PartitionReplica implements Replica {
         return lifecycle.isCopying();
     }
 
+    /** The last entry that the replica has applied; null if it is closed, or if its checkpoint includes that entry. */
+    public @Nullable EntryId appliedAfterCheckpoint() {
+        PartitionMachine open = lifecycle.machine();
+        return open == null ? null : open.appliedAfterCheckpoint();
+    }
+
     /** Whether the open replica has stopped by itself. It does so when it is no longer a member of its group. */
     public boolean hasStopped() {
         return lifecycle.hasStopped();

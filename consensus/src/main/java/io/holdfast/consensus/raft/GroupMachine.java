@@ -205,6 +205,12 @@ public abstract class GroupMachine {
         return open == null ? new long[0] : open.followerEnds();
     }
 
+    /** The last applied entry; null if there is none, or if the checkpoint includes it. */
+    public final @Nullable EntryId appliedAfterCheckpoint() {
+        EntryId applied = lastApplied;
+        return applied.index() < 0 || applied.equals(checkpointed) ? null : applied;
+    }
+
     /** A step that uses the disk. */
     protected interface Step {
         void run() throws IOException;

@@ -150,6 +150,11 @@ public final class MovableGroup implements ReplicatedGroup {
     }
 
     @Override
+    public void recallCommit(EntryId committed) {
+        current.recallCommit(committed);
+    }
+
+    @Override
     public CompletableFuture<Void> confirmLeadership() {
         return current.confirmLeadership();
     }

@@ -97,6 +97,12 @@ public interface ReplicatedGroup {
      */
     CompletableFuture<Void> readBarrier();
 
+    /**
+     * Lets an open replica apply its log up to an entry that is known to be committed, without a leader. Has no effect if the log lacks the
+     * entry. Does not block.
+     */
+    void recallCommit(EntryId committed);
+
     /** Completes if a majority answers, after this call, that it knows no newer leader than this replica. */
     default CompletableFuture<Void> confirmLeadership() {
         return isReadyLeader()

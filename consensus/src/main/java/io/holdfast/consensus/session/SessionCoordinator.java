@@ -149,6 +149,16 @@ public final class SessionCoordinator {
         return request.hasExportAfter() ? read.thenCompose(page -> settled(page, received(page))) : read;
     }
 
+    /** The sessions as far as a replica has them. They have no ids of received packets, whose messages may be missing. */
+    public static ReadSessionsResponse readWithoutLeader(Replica replica, ReadSessionsRequest request) {
+        ReadSessionsResponse.Builder page =
+                replica
+                        .ask(SessionTable.TYPE, table -> new SessionReads(table, replica.nowMs()).read(request))
+                        .toBuilder();
+        page.getRowsBuilderList().forEach(SessionRow.Builder::clearReceived);
+        return page.build();
+    }
+
     private static List<AwaitedMessage> received(ReadSessionsResponse page) {
         return page.getRowsList().stream()
                 .flatMap(row -> row.getReceivedList().stream()

@@ -74,7 +74,7 @@ public final class RouteOperations {
 
     private CompletableFuture<GetRoutesResponse> getRoutes(RequestContext context, GetRoutesRequest request) {
         GetRoutesResponse routes = routes(context, request.getTopicsList());
-        if (request.getTopicsCount() == 0 || routes.getUnknownTopicsCount() > 0) {
+        if (!context.acceptsAnyReplica() && (request.getTopicsCount() == 0 || routes.getUnknownTopicsCount() > 0)) {
             state.checkLoaded();
         }
         return CompletableFuture.completedFuture(routes);
@@ -127,7 +127,9 @@ public final class RouteOperations {
             } else if (!ended && version > sentVersion && to.isReady()) {
                 sentVersion = version;
                 GetRoutesResponse routes = routes(context, topics);
-                if (!state.isLoading() || (!topics.isEmpty() && routes.getUnknownTopicsCount() == 0)) {
+                if (!state.isLoading()
+                        || context.acceptsAnyReplica()
+                        || (!topics.isEmpty() && routes.getUnknownTopicsCount() == 0)) {
                     to.send(WatchRoutesResponse.newBuilder().setRoutes(routes).build());
                 }
                 pauseEndNanos =

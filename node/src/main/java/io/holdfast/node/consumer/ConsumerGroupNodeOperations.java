@@ -37,12 +37,12 @@ final class ConsumerGroupNodeOperations {
     }
 
     private CompletableFuture<ListShardResponse> listShard(RequestContext context, ListShardRequest request) {
-        return local.list(request);
+        return local.list(context, request);
     }
 
     private CompletableFuture<DescribeInShardResponse> describeInShard(
             RequestContext context, DescribeInShardRequest request) {
-        return local.describe(shards.of(request.getName()), request.getName());
+        return local.describe(context, shards.of(request.getName()), request.getName());
     }
 
     private CompletableFuture<SeekInShardResponse> seekInShard(RequestContext context, SeekInShardRequest request) {

@@ -42,13 +42,14 @@ public final class GroupLag {
                 .setTopicId(group.topicId())
                 .setPartition(group.partition())
                 .setPosition(position)
-                .setFresh(fresh)
+                .setFresh(fresh && !context.acceptsAnyReplica())
                 .build();
-        return forwarder.run(
+        return forwarder.read(
                 context,
                 group,
                 () -> local.measure(request),
-                node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).measureLag(request));
+                node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).measureLag(request),
+                MeasureLagResponse.getDefaultInstance());
     }
 
     /** Adds the values that only the partition's leader knows. Never fails. */

@@ -16,6 +16,8 @@ import io.holdfast.internal.v1.MeasureLagResponse;
 import io.holdfast.internal.v1.SeekInShardRequest;
 import io.holdfast.internal.v1.SeekInShardResponse;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.AnyReplica;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.v1.WriteOutcome;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +53,14 @@ final class LocalShards {
     }
 
     /** Asks after a read barrier, because a former leader may not know what its successor has accepted. */
-    private <T> CompletableFuture<T> fresh(GroupId shard, Function<ConsumerGroupViews, T> question) {
+    private <T> CompletableFuture<T> fresh(
+            RequestContext context, GroupId shard, Function<ConsumerGroupViews, T> question) {
+        if (context.acceptsAnyReplica()) {
+            return CompletableFuture.completedFuture(question.apply(AnyReplica.local(state, shard)
+                    .consumerGroups()
+                    .coordinator()
+                    .views()));
+        }
         return replica(shard)
                 .barrier()
                 .thenCompose(ok -> onLeader(
@@ -66,17 +75,18 @@ final class LocalShards {
         return replica;
     }
 
-    CompletableFuture<ListShardResponse> list(ListShardRequest request) {
+    CompletableFuture<ListShardResponse> list(RequestContext context, ListShardRequest request) {
         GroupId shard = GroupId.ofPartition(request.getTopicId(), request.getShard());
         return fresh(
+                context,
                 shard,
                 views -> ListShardResponse.newBuilder()
                         .addAllGroups(views.list())
                         .build());
     }
 
-    CompletableFuture<DescribeInShardResponse> describe(GroupId shard, String name) {
-        return fresh(shard, views -> views.describe(name));
+    CompletableFuture<DescribeInShardResponse> describe(RequestContext context, GroupId shard, String name) {
+        return fresh(context, shard, views -> views.describe(name));
     }
 
     CompletableFuture<SeekInShardResponse> seek(GroupId shard, SeekInShardRequest request) {

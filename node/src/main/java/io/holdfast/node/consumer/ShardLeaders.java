@@ -33,11 +33,12 @@ final class ShardLeaders {
                 .setTopicId(shard.topicId())
                 .setShard(shard.partition())
                 .build();
-        return forwarder.run(
+        return forwarder.read(
                 context,
                 shard,
-                () -> local.list(request),
-                node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).listShard(request));
+                () -> local.list(context, request),
+                node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).listShard(request),
+                ListShardResponse.getDefaultInstance());
     }
 
     CompletableFuture<ListPositionsResponse> positions(
@@ -61,7 +62,7 @@ final class ShardLeaders {
         return forwarder.run(
                 context,
                 shard,
-                () -> local.describe(shard, name),
+                () -> local.describe(context, shard, name),
                 node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).describeInShard(request));
     }
 

@@ -73,7 +73,7 @@ final class TopologyLists {
                 1,
                 name -> List.of(name.getValue()),
                 (namespace, key) -> maySee(context, namespace) ? List.of(StringValue.of(namespace.name())) : List.of());
-        return selected("", request.getLinearizable()).thenApply(namespaces -> {
+        return selected(context, "", request.getLinearizable()).thenApply(namespaces -> {
             Page<StringValue> page =
                     page(namespaces, kind, name -> true, request.getPageSize(), request.getPageToken());
             return ListNamespacesResponse.newBuilder()
@@ -90,15 +90,20 @@ final class TopologyLists {
                 2,
                 exchange -> List.of(exchange.getNamespace(), exchange.getName()),
                 (namespace, key) -> namespace.exchanges().from(key.get(1)));
-        return selected(request.getNamespace(), request.getLinearizable()).thenApply(namespaces -> {
-            Page<Exchange> page =
-                    page(namespaces, kind, one -> maySee(context, one), request.getPageSize(), request.getPageToken());
-            return ListExchangesResponse.newBuilder()
-                    .setHeader(node.headers().header())
-                    .addAllExchanges(page.items())
-                    .setNextPageToken(page.nextToken())
-                    .build();
-        });
+        return selected(context, request.getNamespace(), request.getLinearizable())
+                .thenApply(namespaces -> {
+                    Page<Exchange> page = page(
+                            namespaces,
+                            kind,
+                            one -> maySee(context, one),
+                            request.getPageSize(),
+                            request.getPageToken());
+                    return ListExchangesResponse.newBuilder()
+                            .setHeader(node.headers().header())
+                            .addAllExchanges(page.items())
+                            .setNextPageToken(page.nextToken())
+                            .build();
+                });
     }
 
     CompletableFuture<ListQueuesResponse> queues(RequestContext context, ListQueuesRequest request) {
@@ -111,22 +116,23 @@ final class TopologyLists {
         int size = request.getWithCounts()
                 ? Math.min(Page.size(request.getPageSize()), COUNTED_MAX)
                 : request.getPageSize();
-        return selected(request.getNamespace(), request.getLinearizable()).thenCompose(namespaces -> {
-            Page<DeclaredQueue> page =
-                    page(namespaces, kind, one -> maySee(context, one), size, request.getPageToken());
-            return GrpcFutures.all(page.items().stream()
-                            .map(queue -> request.getWithCounts()
-                                    ? counted(context, queue)
-                                    : CompletableFuture.completedFuture(QueueStatus.newBuilder()
-                                            .setQueue(queue)
-                                            .build()))
-                            .toList())
-                    .thenApply(statuses -> ListQueuesResponse.newBuilder()
-                            .setHeader(node.headers().header())
-                            .addAllQueues(statuses)
-                            .setNextPageToken(page.nextToken())
-                            .build());
-        });
+        return selected(context, request.getNamespace(), request.getLinearizable())
+                .thenCompose(namespaces -> {
+                    Page<DeclaredQueue> page =
+                            page(namespaces, kind, one -> maySee(context, one), size, request.getPageToken());
+                    return GrpcFutures.all(page.items().stream()
+                                    .map(queue -> request.getWithCounts()
+                                            ? counted(context, queue)
+                                            : CompletableFuture.completedFuture(QueueStatus.newBuilder()
+                                                    .setQueue(queue)
+                                                    .build()))
+                                    .toList())
+                            .thenApply(statuses -> ListQueuesResponse.newBuilder()
+                                    .setHeader(node.headers().header())
+                                    .addAllQueues(statuses)
+                                    .setNextPageToken(page.nextToken())
+                                    .build());
+                });
     }
 
     /** It does not count as a use of the queue, and it does not fail. */
@@ -150,14 +156,15 @@ final class TopologyLists {
         Predicate<Binding> isShown =
                 binding -> (destination.destination().isEmpty() || destination.sharesDestination(binding))
                         && maySee(context, binding);
-        return selected(request.getNamespace(), request.getLinearizable()).thenApply(namespaces -> {
-            Page<Binding> page = page(namespaces, kind, isShown, request.getPageSize(), request.getPageToken());
-            return ListBindingsResponse.newBuilder()
-                    .setHeader(node.headers().header())
-                    .addAllBindings(page.items())
-                    .setNextPageToken(page.nextToken())
-                    .build();
-        });
+        return selected(context, request.getNamespace(), request.getLinearizable())
+                .thenApply(namespaces -> {
+                    Page<Binding> page = page(namespaces, kind, isShown, request.getPageSize(), request.getPageToken());
+                    return ListBindingsResponse.newBuilder()
+                            .setHeader(node.headers().header())
+                            .addAllBindings(page.items())
+                            .setNextPageToken(page.nextToken())
+                            .build();
+                });
     }
 
     private static List<String> key(Binding binding) {
@@ -172,8 +179,9 @@ final class TopologyLists {
     }
 
     /** @param name empty for all */
-    private CompletableFuture<Collection<Namespace>> selected(String name, boolean isLinearizable) {
-        CompletableFuture<Void> current = isLinearizable || node.state().isLoading()
+    private CompletableFuture<Collection<Namespace>> selected(
+            RequestContext context, String name, boolean isLinearizable) {
+        CompletableFuture<Void> current = (isLinearizable || node.state().isLoading()) && !context.acceptsAnyReplica()
                 ? topology.refreshed()
                 : CompletableFuture.completedFuture(null);
         return current.thenComposeAsync(

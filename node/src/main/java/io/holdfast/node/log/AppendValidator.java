@@ -14,9 +14,11 @@ import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.ErrorReason;
@@ -223,6 +225,15 @@ public final class AppendValidator {
                     WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, here ? 0 : leader, here ? "" : state.apiAddress(leader));
         }
         return replica;
+    }
+
+    /** Completes with the replica that may answer a question: the leader after a read barrier, unless the request accepts any. */
+    public CompletableFuture<PartitionReplica> readableReplica(RequestContext context, GroupId group) {
+        if (context.acceptsAnyReplica()) {
+            return CompletableFuture.completedFuture(AnyReplica.local(state, group));
+        }
+        PartitionReplica replica = leaderReplica(group);
+        return replica.barrier().thenApply(ok -> replica);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.internal.v1.ProducerBatch;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
@@ -29,6 +30,7 @@ import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
+import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadLastValuesRequest;
 import io.holdfast.v1.ReadLastValuesResponse;
 import io.holdfast.v1.ReadRequest;
@@ -76,7 +78,9 @@ public final class LogOperations {
                 .streaming(LogServiceGrpc.getPublishStreamMethod(), publishing(PublishMessages.SINGLE))
                 .streaming(LogServiceGrpc.getPublishBatchesMethod(), publishing(PublishMessages.SEVERAL))
                 .unary(LogServiceGrpc.getReadMethod(), this::read)
-                .streaming(LogServiceGrpc.getReadStreamMethod(), (context, to) -> new ReadStreamCall(to, node, reads))
+                .streaming(
+                        LogServiceGrpc.getReadStreamMethod(),
+                        (context, to) -> new ReadStreamCall(to, node, reads, context.acceptsAnyReplica()))
                 .unary(LogServiceGrpc.getReadLastValuesMethod(), this::readLastValues)
                 .unary(LogServiceGrpc.getLookupOffsetsMethod(), this::lookupOffsets)
                 .build();
@@ -142,7 +146,12 @@ public final class LogOperations {
         });
     }
 
-    private CompletableFuture<ReadResponse> read(RequestContext context, ReadRequest request) {
+    private CompletableFuture<ReadResponse> read(RequestContext context, ReadRequest asked) {
+        ReadRequest request = context.acceptsAnyReplica()
+                ? asked.toBuilder()
+                        .setConsistency(ReadConsistency.newBuilder().setAny(true))
+                        .build()
+                : asked;
         reads.checkFilters(request);
         GroupId group = node.state().group(request.getPartition());
         CompletableFuture<ReadResponse> read = onReplica(
@@ -253,18 +262,28 @@ public final class LogOperations {
                     .clearPartitions()
                     .addPartitions(partition)
                     .build();
-            one = onReplica(
-                    context,
-                    group,
-                    false,
-                    () -> {
-                        PartitionReplica replica = reads.replica(group);
-                        return replica.barrier()
-                                .thenApply(ok -> LookupOffsetsResponse.newBuilder()
-                                        .addOffsets(offsetIn(replica, request).setPartition(partition))
-                                        .build());
-                    },
-                    leader -> LogServiceGrpc.newFutureStub(leader).lookupOffsets(alone));
+            Function<PartitionReplica, LookupOffsetsResponse> find =
+                    replica -> found(partition, offsetIn(replica, request));
+            Function<Channel, ListenableFuture<LookupOffsetsResponse>> remote =
+                    other -> LogServiceGrpc.newFutureStub(other).lookupOffsets(alone);
+            one = context.acceptsAnyReplica()
+                    ? node.forwarder()
+                            .read(
+                                    context,
+                                    group,
+                                    () -> CompletableFuture.completedFuture(
+                                            find.apply(AnyReplica.local(node.state(), group))),
+                                    remote,
+                                    found(partition, PartitionOffset.newBuilder()))
+                    : onReplica(
+                            context,
+                            group,
+                            false,
+                            () -> {
+                                PartitionReplica replica = reads.replica(group);
+                                return replica.barrier().thenApply(ok -> find.apply(replica));
+                            },
+                            remote);
         } catch (Refusal e) {
             one = CompletableFuture.failedFuture(e);
         }
@@ -283,6 +302,12 @@ public final class LogOperations {
                 .setSkippedBefore(replica.log().skipped().within(replica.log().startOffset(), offset));
     }
 
+    private static LookupOffsetsResponse found(TopicPartition partition, PartitionOffset.Builder offset) {
+        return LookupOffsetsResponse.newBuilder()
+                .addOffsets(offset.setPartition(partition))
+                .build();
+    }
+
     /**
      * Runs a read on the local replica if there is one, even if another node leads.
      *
@@ -298,6 +323,7 @@ public final class LogOperations {
         return replica != null
                         && replica.damage() == null
                         && (acceptsAny || node.state().health().substituteFor(group) == 0)
+                        && !context.acceptsAnyReplica()
                 ? node.forwarder().retry(context, group, local)
                 : node.forwarder().run(context, group, local, remote);
     }

@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestStream;
@@ -39,6 +40,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private final ResponseStream<ReadStreamResponse> to;
     private final NodeContext node;
     private final Reads reads;
+    private final boolean acceptsAnyReplica;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
     private final AtomicBoolean waiting = new AtomicBoolean();
 
@@ -73,10 +75,11 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         }
     }
 
-    ReadStreamCall(ResponseStream<ReadStreamResponse> to, NodeContext node, Reads reads) {
+    ReadStreamCall(ResponseStream<ReadStreamResponse> to, NodeContext node, Reads reads, boolean acceptsAnyReplica) {
         this.to = to;
         this.node = node;
         this.reads = reads;
+        this.acceptsAnyReplica = acceptsAnyReplica;
         node.metrics().readStreams.inc();
         to.bufferUpTo(READY_BYTES);
         to.onReady(this::wake);
@@ -104,7 +107,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         opening = true;
         reads.checkFilters(request);
         GroupId group = node.state().group(request.getPartition());
-        PartitionReplica replica = reads.replica(group);
+        PartitionReplica replica = acceptsAnyReplica ? AnyReplica.local(node.state(), group) : reads.replica(group);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_TIMEOUT_SECONDS);
         reads.fresh(replica, request.getConsistency(), deadline).whenComplete((ok, failure) -> {
             if (failure != null) {

@@ -50,6 +50,7 @@ public final class ClusterState {
     private final Set<PartitionReplica> openOnRatis = ConcurrentHashMap.newKeySet();
 
     private final Set<Integer> down = ConcurrentHashMap.newKeySet();
+    private final Set<GroupId> replaying = ConcurrentHashMap.newKeySet();
     private final DamagedReplicas damaged;
     private final NodeProcesses processes;
     private final ClusterHealth health = new ClusterHealth(this);
@@ -253,6 +254,11 @@ public final class ClusterState {
     public void closed(PartitionReplica replica) {
         open.remove(replica);
         openOnRatis.remove(replica);
+    }
+
+    /** The groups whose local replicas are about to apply entries again that they had applied before the start; a live set. */
+    public Set<GroupId> replaying() {
+        return replaying;
     }
 
     /** Number of open local replicas that run on Ratis. */

@@ -22,6 +22,7 @@ import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.log.ClosingPartitions;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
@@ -121,7 +122,13 @@ public final class LocalQueues {
         return failures;
     }
 
-    CompletableFuture<QueuePartition> describe(long groupId, int partition) {
+    CompletableFuture<QueuePartition> describe(RequestContext context, long groupId, int partition) {
+        if (context.acceptsAnyReplica()) {
+            PartitionReplica replica = AnyReplica.local(state, state.group(group(groupId), partition));
+            return CompletableFuture.completedFuture(replica.queues().coordinator().views().counts(groupId).toBuilder()
+                    .setPartition(partition)
+                    .build());
+        }
         return fresh(
                 groupId,
                 partition,

@@ -184,14 +184,15 @@ public final class QueueGroupOperations {
                     .setGroupId(group.getGroupId())
                     .setPartition(partition)
                     .build();
-            parts.add(atLeader(
+            parts.add(forwarder
+                    .read(
                             context,
-                            group,
-                            partition,
-                            () -> local.describe(group.getGroupId(), partition),
+                            state.group(group, partition),
+                            () -> local.describe(context, group.getGroupId(), partition),
                             node -> GrpcFutures.map(
                                     QueueNodeServiceGrpc.newFutureStub(node).describeQueue(ask),
-                                    answer -> answer.getQueue()))
+                                    answer -> answer.getQueue()),
+                            QueuePartition.newBuilder().setPartition(partition).build())
                     .exceptionally(failure -> QueuePartition.newBuilder()
                             .setPartition(partition)
                             .setError(Errors.item(failure))

@@ -100,7 +100,7 @@ final class QueueNodeOperations {
 
     private CompletableFuture<DescribeQueueResponse> describeQueue(
             RequestContext context, DescribeQueueRequest request) {
-        return queues.describe(request.getGroupId(), request.getPartition())
+        return queues.describe(context, request.getGroupId(), request.getPartition())
                 .thenApply(queue ->
                         DescribeQueueResponse.newBuilder().setQueue(queue).build());
     }

@@ -52,7 +52,7 @@ public final class AccessControl {
     public void check(RequestContext context, String call, List<Need> needs) {
         try {
             checkKnown(context.caller());
-            needs.forEach(need -> require(context.principal(), need));
+            needs.forEach(need -> require(context, need));
         } catch (Refusal refusal) {
             audit.record(context, call, needs, refusal.message());
             throw refusal;
@@ -85,14 +85,17 @@ public final class AccessControl {
         audit.record(context, call, List.of(), reason);
     }
 
-    private void require(Principal principal, Need need) {
+    private void require(RequestContext context, Need need) {
+        Principal principal = context.principal();
         if (isSystemTopic(need) && !principal.isNode()) {
             throw Refusal.invalid("choose another topic: '" + need.name() + "' is a system topic");
         }
         if (isEnforced && !principal.isNode()) {
             Decision decision = decide(principal, need);
             if (!decision.isAllowed) {
-                state.checkLoaded();
+                if (!context.acceptsAnyReplica()) {
+                    state.checkLoaded();
+                }
                 throw principal.kind() == Principal.Kind.ANONYMOUS
                         ? Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, decision.reason)
                         : Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, decision.reason, need.facts());

@@ -88,6 +88,22 @@ public final class Forwarder {
     }
 
     /**
+     * The same for a request that only reads, and may accept {@link AnyReplica any replica}.
+     *
+     * @param empty the answer to such a request if no replica is left
+     */
+    public <T> CompletableFuture<T> read(
+            RequestContext context,
+            GroupId group,
+            Supplier<CompletableFuture<T>> local,
+            Function<Channel, ListenableFuture<T>> remote,
+            T empty) {
+        return context.acceptsAnyReplica() && AnyReplica.node(state, group) == 0
+                ? CompletableFuture.completedFuture(empty)
+                : run(context, group, local, remote);
+    }
+
+    /**
      * The same for frequent requests, which share one stream to each node. The answer can arrive on an event loop, so what follows it must
      * not block.
      *
@@ -201,6 +217,9 @@ public final class Forwarder {
     public Channel to(RequestContext context, String address) {
         Metadata headers = new Metadata();
         headers.put(FORWARDED_FOR, context.principal().toString().getBytes(UTF_8));
+        if (context.acceptsAnyReplica()) {
+            headers.put(AnyReplica.HEADER, "true");
+        }
         return ClientInterceptors.intercept(
                 channels.to(address), MetadataUtils.newAttachHeadersInterceptor(headers), new ClientInterceptor() {
                     @Override
@@ -270,7 +289,7 @@ public final class Forwarder {
             if (context.isForwarded() || remote == null) {
                 return local.get();
             }
-            int leader = leaderOrSubstitute(group);
+            int leader = context.acceptsAnyReplica() ? AnyReplica.node(state, group) : leaderOrSubstitute(group);
             if (leader == state.nodeId() || (leader == 0 && state.replica(group) != null)) {
                 return local.get();
             }

@@ -3,6 +3,7 @@ package io.holdfast.node.request;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.SharedCall;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.v1.CreateSnapshotRequest;
@@ -110,6 +111,9 @@ public final class MetadataRefresh {
 
     private <Q, R> Operation<Q, R> around(Operation<Q, R> operation) {
         return (context, request) -> {
+            if (context.acceptsAnyReplica() && !state.replaying().contains(GroupId.METADATA)) {
+                return operation.run(context, request);
+            }
             if (needsCurrentMetadata(request) || (state.isLoading() && LISTS.contains(request.getClass()))) {
                 return refreshed().thenComposeAsync(ok -> operation.run(context, request), executor);
             }

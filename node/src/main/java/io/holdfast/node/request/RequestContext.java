@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * @param isCounted whether a gateway has applied the limits of the user and of its memory to the whole request, of which this is a part
  * @param cancelled completes if the caller stops waiting before it has its response
  * @param audited permissions for which the audit log already has this request as permitted
+ * @param acceptsAnyReplica whether the request only reads, and accepts what a node knows without a leader: see {@link AnyReplica}
  */
 public record RequestContext(
         Caller caller,
@@ -25,7 +26,8 @@ public record RequestContext(
         boolean isForwarded,
         boolean isCounted,
         CompletableFuture<Void> cancelled,
-        List<Need> audited) {
+        List<Need> audited,
+        boolean acceptsAnyReplica) {
 
     /** Used if a caller sets no deadline. */
     public static final Duration DEADLINE_DEFAULT = Duration.ofMinutes(1);
@@ -41,7 +43,7 @@ public record RequestContext(
             boolean isForwarded,
             boolean isCounted,
             CompletableFuture<Void> cancelled) {
-        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of());
+        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of(), false);
     }
 
     /** The context of a request that a node makes on its own behalf. */
@@ -61,18 +63,34 @@ public record RequestContext(
 
     /** The same context for a part of the work that can end earlier, such as a stream that is closed. */
     public RequestContext until(CompletableFuture<Void> end) {
-        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited);
+        return new RequestContext(
+                caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited, acceptsAnyReplica);
     }
 
     /** The same context with another deadline, which begins now. For one request of a stream. */
     public RequestContext withDeadline(Duration left) {
         return new RequestContext(
-                caller, from, System.nanoTime() + left.toNanos(), isForwarded, isCounted, cancelled, audited);
+                caller,
+                from,
+                System.nanoTime() + left.toNanos(),
+                isForwarded,
+                isCounted,
+                cancelled,
+                audited,
+                acceptsAnyReplica);
     }
 
     /** The same context for the further steps of a request that is in the audit log, so that they add no second line. */
     public RequestContext auditedFor(List<Need> needs) {
-        return new RequestContext(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs);
+        return new RequestContext(
+                caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs, acceptsAnyReplica);
+    }
+
+    public RequestContext withAnyReplica(boolean accepts) {
+        return accepts == acceptsAnyReplica
+                ? this
+                : new RequestContext(
+                        caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, audited, accepts);
     }
 
     /**

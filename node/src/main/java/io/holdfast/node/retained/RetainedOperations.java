@@ -66,13 +66,13 @@ final class RetainedOperations {
         if (request.hasValueBytesMax()) {
             read.setValueBytesMax(request.getValueBytesMax());
         }
-        return shard.exists()
+        return (context.acceptsAnyReplica() ? CompletableFuture.completedFuture(shard.isKnown()) : shard.exists())
                 .thenCompose(exists -> {
                     if (!exists) {
                         return CompletableFuture.completedFuture(ReadRetainedResponse.getDefaultInstance());
                     }
                     node.access().check(context, "ListRetained", Need.subject(Action.ACTION_CONSUME, filter));
-                    return visiblePage(read.build());
+                    return visiblePage(context, read.build());
                 })
                 .thenApply(page -> ListRetainedResponse.newBuilder()
                         .setHeader(node.headers().header())
@@ -84,14 +84,15 @@ final class RetainedOperations {
     }
 
     /** A search can stop at a subject that does not match. The caller may not see that one, so it cannot be the token. */
-    private CompletableFuture<ReadRetainedResponse> visiblePage(ReadRetainedRequest read) {
+    private CompletableFuture<ReadRetainedResponse> visiblePage(RequestContext context, ReadRetainedRequest read) {
         SubjectFilter filter = SubjectFilter.parse(read.getFilters(0));
-        return shard.read(read).thenCompose(page -> {
+        return (context.acceptsAnyReplica() ? shard.readAnyReplica(read) : shard.read(read)).thenCompose(page -> {
             if (page.getNext().isEmpty() || filter.matches(Subject.parse(page.getNext()))) {
                 return CompletableFuture.completedFuture(page);
             }
             if (page.getMessagesCount() == 0) {
-                return visiblePage(read.toBuilder().setAfter(page.getNext()).build());
+                return visiblePage(
+                        context, read.toBuilder().setAfter(page.getNext()).build());
             }
             String last = page.getMessages(page.getMessagesCount() - 1).getSubject();
             return CompletableFuture.completedFuture(

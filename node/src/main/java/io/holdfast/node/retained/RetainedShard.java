@@ -56,7 +56,7 @@ final class RetainedShard {
     ApiService service(UndeliveredMessages undelivered) {
         return ApiService.of(RetainedNodeServiceGrpc.getServiceDescriptor())
                 .unary(RetainedNodeServiceGrpc.getWriteRetainedMethod(), (context, request) -> writeHere(request))
-                .unary(RetainedNodeServiceGrpc.getReadRetainedMethod(), (context, request) -> readHere(request))
+                .unary(RetainedNodeServiceGrpc.getReadRetainedMethod(), this::readHere)
                 .unary(
                         RetainedNodeServiceGrpc.getAwaitDeliveryMethod(),
                         (context, request) -> undelivered.awaitHere(request))
@@ -132,6 +132,16 @@ final class RetainedShard {
         return answer.build();
     }
 
+    /** Like {@link #exists}, by the metadata that this node has. */
+    boolean isKnown() {
+        return topic.find() != null;
+    }
+
+    /** Like {@link #read}, without a leader. The shard must exist. */
+    CompletableFuture<ReadRetainedResponse> readAnyReplica(ReadRetainedRequest request) {
+        return ask(attempt().withAnyReplica(true), request);
+    }
+
     /** Fails with a refusal. */
     CompletableFuture<ReadRetainedResponse> read(ReadRetainedRequest request) {
         return exists().thenCompose(exists -> exists
@@ -141,19 +151,24 @@ final class RetainedShard {
 
     /** @param mayRepeat the forwarder does not repeat a call to a leader that has died meanwhile */
     private CompletableFuture<ReadRetainedResponse> askLeader(ReadRetainedRequest request, boolean mayRepeat) {
-        return node.forwarder()
-                .run(
-                        attempt(),
-                        group(node.state().topic(SystemTopics.RETAINED)),
-                        () -> readHere(request),
-                        leader -> RetainedNodeServiceGrpc.newFutureStub(leader).readRetained(request))
+        return ask(attempt(), request)
                 .exceptionallyCompose(failure ->
                         mayRepeat ? askLeader(request, false) : CompletableFuture.failedFuture(Errors.ofRead(failure)));
     }
 
-    private CompletableFuture<ReadRetainedResponse> readHere(ReadRetainedRequest request) {
-        PartitionReplica replica = leaderReplica();
-        return replica.barrier().thenApplyAsync(ok -> RetainedSearch.of(replica, request), node.executor());
+    private CompletableFuture<ReadRetainedResponse> ask(RequestContext context, ReadRetainedRequest request) {
+        return node.forwarder()
+                .read(
+                        context,
+                        group(node.state().topic(SystemTopics.RETAINED)),
+                        () -> readHere(context, request),
+                        leader -> RetainedNodeServiceGrpc.newFutureStub(leader).readRetained(request),
+                        ReadRetainedResponse.getDefaultInstance());
+    }
+
+    private CompletableFuture<ReadRetainedResponse> readHere(RequestContext context, ReadRetainedRequest request) {
+        return appends.readableReplica(context, group(node.state().topic(SystemTopics.RETAINED)))
+                .thenApplyAsync(replica -> RetainedSearch.of(replica, request), node.executor());
     }
 
     private PartitionReplica leaderReplica() {

@@ -2,7 +2,6 @@ package io.holdfast.node.schedule;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
-import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.TopicRow;
@@ -71,15 +70,13 @@ final class ScheduleOperations {
         ListScheduledRequest alone =
                 request.toBuilder().setPartition(group.partition()).build();
         return node.forwarder()
-                .run(
+                .read(
                         context,
                         group,
-                        () -> {
-                            PartitionReplica replica = appends.leaderReplica(group);
-                            return replica.barrier()
-                                    .thenApplyAsync(ok -> SchedulePages.of(replica, after, most), node.executor());
-                        },
-                        leader -> ScheduleServiceGrpc.newFutureStub(leader).listScheduled(alone));
+                        () -> appends.readableReplica(context, group)
+                                .thenApplyAsync(replica -> SchedulePages.of(replica, after, most), node.executor()),
+                        leader -> ScheduleServiceGrpc.newFutureStub(leader).listScheduled(alone),
+                        ListScheduledResponse.getDefaultInstance());
     }
 
     // ---- cancel

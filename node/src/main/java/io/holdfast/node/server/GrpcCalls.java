@@ -17,6 +17,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Authenticator;
 import io.holdfast.node.request.Caller;
@@ -146,7 +147,13 @@ final class GrpcCalls {
             return null;
         }
         return new RequestContext(
-                caller, from, System.nanoTime() + leftNanos, forwardedFor != null, false, new CompletableFuture<>());
+                        caller,
+                        from,
+                        System.nanoTime() + leftNanos,
+                        forwardedFor != null,
+                        false,
+                        new CompletableFuture<>())
+                .withAnyReplica(AnyReplica.isAccepted(call.getMethodDescriptor(), headers));
     }
 
     /** Of the caller; empty if it is not known. */

@@ -119,7 +119,8 @@ public final class NodeOperations {
                 HelloResponse.newBuilder().setNode(self).putAllGatewayAddresses(gatewayAddresses);
         greetings.received(request);
         Formation cluster = formation;
-        if (cluster == null && !identity.clusterId().isEmpty()) { // an answer would say that the node has no cluster
+        // An answer would say that the node has no cluster. A check of health needs only the incarnation.
+        if (cluster == null && !identity.clusterId().isEmpty() && !request.getWantsHealth()) {
             throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: the node is starting");
         }
         MetadataReplica replica = metadata;

@@ -124,6 +124,15 @@ final class LocalLog {
         return commitTo(Math.min(leadersCommit, matched));
     }
 
+    /** Like {@link #learnCommit}, for an entry that every leader has. */
+    boolean recallCommit(long index, long term) {
+        if (index <= commit || !has(index, term)) {
+            return false;
+        }
+        matched = Math.max(matched, index);
+        return commitTo(index);
+    }
+
     boolean commitTo(long index) {
         if (index <= commit) {
             return false;

@@ -209,6 +209,13 @@ public final class Member {
         }
     }
 
+    /** Takes note of an entry that this member had applied before its restart. */
+    public void recallCommit(long index, long entryTerm) {
+        if (leadership == null && log.recallCommit(index, entryTerm)) {
+            out.committed(log.commit());
+        }
+    }
+
     // ---- time
 
     /** The owner calls this several times per {@link Timing#retry}. */

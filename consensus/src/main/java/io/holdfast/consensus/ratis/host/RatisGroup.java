@@ -136,6 +136,18 @@ final class RatisGroup implements ReplicatedGroup {
     }
 
     @Override
+    public void recallCommit(EntryId committed) {
+        RaftServer.Division open = division;
+        try {
+            if (open != null && RatisIds.of(committed).equals(open.getRaftLog().getTermIndex(committed.index()))) {
+                open.getRaftLog().updateCommitIndex(committed.index(), term(), false);
+            }
+        } catch (IllegalArgumentException | IllegalStateException closedMeanwhile) {
+            // A closed replica applies nothing.
+        }
+    }
+
+    @Override
     public long committedIndex() {
         RaftServer.Division open = division;
         return open == null ? closedState.end().index() : open.getRaftLog().getLastCommittedIndex();

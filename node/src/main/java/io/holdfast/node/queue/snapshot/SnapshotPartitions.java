@@ -3,7 +3,6 @@ package io.holdfast.node.queue.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.queue.state.SettledOffsets;
 import io.holdfast.consensus.raft.GroupId;
@@ -52,9 +51,7 @@ final class SnapshotPartitions {
                 .unary(
                         SnapshotNodeServiceGrpc.getSavePartitionSnapshotMethod(),
                         (context, request) -> saveHere(request))
-                .unary(
-                        SnapshotNodeServiceGrpc.getDescribePartitionSnapshotMethod(),
-                        (context, request) -> describeHere(request))
+                .unary(SnapshotNodeServiceGrpc.getDescribePartitionSnapshotMethod(), this::describeHere)
                 .build();
     }
 
@@ -157,11 +154,12 @@ final class SnapshotPartitions {
     private CompletableFuture<SnapshotPartition> describe(
             RequestContext context, DescribePartitionSnapshotRequest request) {
         return node.forwarder()
-                .run(
+                .read(
                         context,
                         GroupId.ofPartition(request.getTopicId(), request.getPartition()),
-                        () -> describeHere(request),
-                        leader -> SnapshotNodeServiceGrpc.newFutureStub(leader).describePartitionSnapshot(request))
+                        () -> describeHere(context, request),
+                        leader -> SnapshotNodeServiceGrpc.newFutureStub(leader).describePartitionSnapshot(request),
+                        DescribePartitionSnapshotResponse.getDefaultInstance())
                 .handle((answer, failure) -> failure == null
                         ? answer.getPartition().toBuilder()
                         : SnapshotPartition.newBuilder().setError(Errors.item(failure)))
@@ -169,12 +167,10 @@ final class SnapshotPartitions {
     }
 
     private CompletableFuture<DescribePartitionSnapshotResponse> describeHere(
-            DescribePartitionSnapshotRequest request) {
-        PartitionReplica replica =
-                appends.leaderReplica(GroupId.ofPartition(request.getTopicId(), request.getPartition()));
-        return replica.barrier()
+            RequestContext context, DescribePartitionSnapshotRequest request) {
+        return appends.readableReplica(context, GroupId.ofPartition(request.getTopicId(), request.getPartition()))
                 .thenApplyAsync(
-                        ok -> DescribePartitionSnapshotResponse.newBuilder()
+                        replica -> DescribePartitionSnapshotResponse.newBuilder()
                                 .setPartition(replica.queues()
                                         .coordinator()
                                         .snapshots()

@@ -25,6 +25,7 @@ import io.holdfast.internal.v1.WriteSessionsResponse;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -180,6 +181,17 @@ final class ShardLeaders {
     }
 
     CompletableFuture<ReadSessionsResponse> read(RequestContext context, ReadSessionsRequest request) {
+        if (context.acceptsAnyReplica()) {
+            GroupId shard = state.group(request.getShard());
+            return node.forwarder()
+                    .read(
+                            context,
+                            shard,
+                            () -> CompletableFuture.completedFuture(
+                                    SessionCoordinator.readWithoutLeader(AnyReplica.local(state, shard), request)),
+                            other -> SessionNodeServiceGrpc.newFutureStub(other).readSessions(request),
+                            ReadSessionsResponse.getDefaultInstance());
+        }
         return run(
                 context,
                 request.getShard(),
@@ -198,7 +210,7 @@ final class ShardLeaders {
 
     /** The context of this node's own request, for a caller whose permission is checked. */
     RequestContext onBehalf(RequestContext context) {
-        return node.ownRequest().withDeadline(context.left());
+        return node.ownRequest().withDeadline(context.left()).withAnyReplica(context.acceptsAnyReplica());
     }
 
     private <T> CompletableFuture<T> run(
