@@ -109,7 +109,7 @@ public final class ClusterState {
     }
 
     /**
-     * Whether the node has not had the current metadata since its start. Its image is then that of its last checkpoint, and can lack even
+     * Whether the node has not had the current metadata since its start. Its image can then be that of its last checkpoint, and lack even
      * topics, groups and users that the node knew before.
      */
     public boolean isLoading() {
