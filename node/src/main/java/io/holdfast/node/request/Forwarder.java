@@ -326,7 +326,8 @@ public final class Forwarder {
         private boolean mayRetry(Throwable failure) {
             if (context.isForwarded()
                     || System.nanoTime() + RETRY_NANOS - deadlineNanos > 0
-                    || MissingMajority.endsRetries(state, group, beganNanos, deadlineNanos)) {
+                    || (!context.acceptsAnyReplica()
+                            && MissingMajority.endsRetries(state, group, beganNanos, deadlineNanos))) {
                 return false;
             }
             Throwable cause = FutureFailures.of(failure);
