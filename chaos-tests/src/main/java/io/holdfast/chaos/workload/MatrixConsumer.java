@@ -26,6 +26,7 @@ final class MatrixConsumer implements Workload.Step {
     /** Taken during a step, and while the consumer is suspended. */
     private final Semaphore turn = new Semaphore(1, true);
 
+    private volatile boolean isSuspended;
     private int generation;
     private Phase phase = Phase.CREATE;
 
@@ -62,10 +63,14 @@ final class MatrixConsumer implements Workload.Step {
     /** Returns when the consumer is away. Any thread. */
     void suspend() {
         turn.acquireUninterruptibly();
+        isSuspended = true;
     }
 
     void resume() {
-        turn.release();
+        if (isSuspended) {
+            isSuspended = false;
+            turn.release();
+        }
     }
 
     @Override

@@ -203,6 +203,7 @@ public final class MatrixWorkload extends Workload {
 
     @Override
     public void readAll() {
+        consumers.forEach(MatrixConsumer::resume); // the script may have failed before its rollback
         consumeUntil(MatrixConsumer::hasAll);
     }
 
