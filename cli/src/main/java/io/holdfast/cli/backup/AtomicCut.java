@@ -104,14 +104,18 @@ final class AtomicCut implements CutSource {
     public Range copy(BackupCut.Log log, int partition, String id) throws IOException {
         BackupCut.Partition cut = log.partitions().get(partition);
         TopicPartition source = BatchCopier.partition(log.topic(), partition);
-        Snapshot.Tail tail = cut.uncommitted().isEmpty()
-                ? null
-                : new Snapshot.Tail(cut.uncommitted().get(0), id);
-        Range range = new Range(cut.start(), cut.end(), tail);
+        List<Long> open = cut.uncommitted();
+        long end = cut.end();
+        while (!open.isEmpty() && open.get(open.size() - 1) == end) { // only committed records need a tail
+            end = open.get(open.size() - 2);
+            open = open.subList(0, open.size() - 2);
+        }
+        Snapshot.Tail tail = open.isEmpty() ? null : new Snapshot.Tail(open.get(0), id);
+        Range range = new Range(cut.start(), end, tail);
         try {
             copier.copy(cuts::read, source, range.start(), range.sharedEnd());
             if (tail != null) {
-                copier.copyTail(cuts::read, source, tail, range.end(), cut.uncommitted());
+                copier.copyTail(cuts::read, source, tail, end, open);
             }
         } catch (HoldfastException e) {
             if (!Deletions.explain(e)) {

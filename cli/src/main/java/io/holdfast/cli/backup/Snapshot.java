@@ -96,7 +96,7 @@ record Snapshot(
     /**
      * Offsets from {@code start} to before {@code end}.
      *
-     * @param tail null unless a transaction was open
+     * @param tail null unless records follow those of an open transaction
      */
     record Range(
             long start,
