@@ -43,7 +43,7 @@ measure() {
   restored=$(timed restore)
   delete_topic
   rm -rf "$cluster/backups"
-  echo "$1 $2 $(echo "$filled" | tail -1) $saved $restored" | awk '{
+  echo "$1 $2 $(echo "$filled" | sed -n 's/^seconds //p') $saved $restored" | awk '{
     printf "| %d | %s | %s | %.1f | %.0f | %.0f | %.1f | %.0f | %.0f |\n",
       $1, $2, $2 == "batched" ? sprintf("%.0f", $1 / $3) : "", $4, $1 / $4, $5 / 1000, $6, $1 / $6, $7 / 1000 }'
 }

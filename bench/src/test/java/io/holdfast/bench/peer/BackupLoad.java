@@ -43,7 +43,7 @@ public final class BackupLoad {
                         .forEach(p ->
                                 writeSingle(client, TopicPartition.of(topic, p), (records + p) / partitions, value));
             }
-            System.out.println((System.nanoTime() - started) / 1e9);
+            System.out.println("seconds " + (System.nanoTime() - started) / 1e9);
         }
     }
 
