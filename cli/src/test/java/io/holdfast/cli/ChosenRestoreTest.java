@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.client.Binding;
+import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
@@ -23,6 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -122,7 +126,7 @@ class ChosenRestoreTest {
     @Test
     void shouldNotCountALongGapAfterARestore() {
         new StoredRestore(client).write();
-        backup("create");
+        assertThat(new String(backup("create").out(), UTF_8)).contains("2 topics, 18 records");
         clear();
 
         backup("restore");
@@ -224,6 +228,24 @@ class ChosenRestoreTest {
 
         assertThat(client.topics().get("t").config()).isEqualTo(lowered);
         assertThat(client.schedules().list("t", "", 10).records()).hasSize(1);
+    }
+
+    @Test
+    void shouldGoOnWhenAQueueExpiresDuringTheRestore() throws IOException {
+        client.exchanges().declare(QueueDeclaration.of("brief").withArguments(Map.of("x-expires", 987_654_321)));
+        for (int i = 0; i < 300; i++) {
+            client.exchanges()
+                    .bind(new Binding("/", "amq.direct", DestinationType.QUEUE, "brief", "key " + i, Map.of()));
+        }
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "987654321", "200");
+
+        backup("restore");
+
+        while (!client.topics().list().isEmpty()) {
+            LockSupport.parkNanos(10_000_000);
+        }
     }
 
     @Test

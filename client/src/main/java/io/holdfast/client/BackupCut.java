@@ -23,12 +23,14 @@ public record BackupCut(
     /**
      * The records from {@code start} to before {@code end}.
      *
+     * @param skipped number of offsets that a recovery or a restore has skipped
      * @param uncommitted ranges that belong to open transactions, and not to the cut
      * @param unrelayed ranges that may not have reached the queues of their subjects
      */
     public record Partition(
             long start,
             long end,
+            long skipped,
             PartitionKeys keys,
             List<Long> uncommitted,
             List<Long> unrelayed,

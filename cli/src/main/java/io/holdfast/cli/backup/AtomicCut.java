@@ -111,7 +111,7 @@ final class AtomicCut implements CutSource {
             open = open.subList(0, open.size() - 2);
         }
         Snapshot.Tail tail = open.isEmpty() ? null : new Snapshot.Tail(open.get(0), id);
-        Range range = new Range(cut.start(), end, tail);
+        Range range = new Range(cut.start(), end, cut.skipped(), tail);
         try {
             copier.copy(cuts::read, source, range.start(), range.sharedEnd());
             if (tail != null) {

@@ -144,7 +144,7 @@ final class OrderedCut implements CutSource {
             }
             long start = p < starts.size() ? starts.get(p) : 0;
             partitions.add(new BackupCut.Partition(
-                    start, Math.max(start, ends.get(p)), keys, List.of(), List.of(), BackupCut.Schedule.EMPTY));
+                    start, Math.max(start, ends.get(p)), 0, keys, List.of(), List.of(), BackupCut.Schedule.EMPTY));
         }
         return new BackupCut.Log(topic, partitions, false);
     }

@@ -213,19 +213,21 @@ final class PointInTime {
                 Output.error("no backup has the offsets " + known.end() + " to " + (start - 1) + " of " + after.name()
                         + "/" + p + ": they were written and deleted between two backups");
             }
-            ranges.add(new Range(known.start(), endAtTime(after, p, known)));
+            ranges.add(untilTime(after, p, known));
         }
         return ranges;
     }
 
     /** Also reads the records after the time, because they tell which transactions were open. */
-    private long endAtTime(TopicPart topic, int partition, Range known) throws IOException {
+    private Range untilTime(TopicPart topic, int partition, Range known) throws IOException {
         long end = known.end();
+        long skipped = known.skipped();
         try (PartitionBatches batches = new PartitionBatches(
                 folder, List.of(new Source(topic)), partition, known.sharedEnd(), Long.MAX_VALUE)) {
             for (Frame frame = batches.next(); frame != null; frame = batches.next()) {
                 boolean isBefore = frame.appendMs() <= at.toEpochMilli();
                 if (isBefore) {
+                    skipped += Math.max(0, frame.firstOffset() - end);
                     end = Math.max(end, frame.end());
                 }
                 spanning.add(frame, isBefore);
@@ -234,7 +236,7 @@ final class PointInTime {
         } finally {
             progress.clear();
         }
-        return end;
+        return new Range(known.start(), end, skipped, null);
     }
 
     /** A subject has one home. A new topic may have taken it over. */

@@ -70,9 +70,7 @@ final class RestoreCheck {
 
     /** Reads the files of records of all that was planned. Returns their number of records. */
     long readRecords() {
-        RecordProgress progress = new RecordProgress(
-                "verifying",
-                files.stream().mapToLong(file -> file.end() - file.first()).sum());
+        RecordProgress progress = new RecordProgress("verifying", 0);
         files.forEach(file -> attempt("", () -> file.check(progress)));
         progress.clear();
         return progress.records();

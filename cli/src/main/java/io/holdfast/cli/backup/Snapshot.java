@@ -75,7 +75,7 @@ record Snapshot(
 
         long records() {
             return partitions.stream()
-                    .mapToLong(range -> range.end - range.start)
+                    .mapToLong(range -> range.end - range.start - range.skipped)
                     .sum();
         }
     }
@@ -96,16 +96,19 @@ record Snapshot(
     /**
      * Offsets from {@code start} to before {@code end}.
      *
+     * @param skipped number of offsets that counts of records leave out
      * @param tail null unless records follow those of an open transaction
      */
     record Range(
             long start,
             long end,
 
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long skipped,
+
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Tail tail) {
         Range(long start, long end) {
-            this(start, end, null);
+            this(start, end, 0, null);
         }
 
         /** The records before it are in the files that all backups share. */

@@ -66,8 +66,8 @@ final class SurvivorCut implements CutSource {
             if (end < whole.end()) {
                 lacks.add(names.get(p) + " from offset " + end + " on: a transaction is open there");
             }
-            partitions.add(
-                    new BackupCut.Partition(whole.start(), end, whole.keys(), List.of(), List.of(), whole.schedule()));
+            partitions.add(new BackupCut.Partition(
+                    whole.start(), end, 0, whole.keys(), List.of(), List.of(), whole.schedule()));
         }
         return new BackupCut.Log(log.topic(), partitions, false);
     }

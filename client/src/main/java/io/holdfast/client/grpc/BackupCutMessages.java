@@ -48,6 +48,7 @@ public final class BackupCutMessages {
         return new BackupCut.Partition(
                 cut.getStartOffset(),
                 cut.getEndOffset(),
+                cut.getSkipped(),
                 keys,
                 cut.getUncommittedList(),
                 cut.getUnrelayedList(),

@@ -71,6 +71,7 @@ final class PartitionCuts {
                 .setStartOffset(replica.log().startOffset());
         long end = replica.log().nextOffset();
         cut.setEndOffset(end)
+                .setSkipped(replica.log().skipped().within(cut.getStartOffset(), end))
                 .addAllUncommitted(bounds(replica.ask(OpenTransactions.TYPE, OpenTransactions::records), end))
                 .addAllUnrelayed(bounds(replica.relay().unfinished(0, Integer.MAX_VALUE), end));
         return response.setPartition(cut).build();
