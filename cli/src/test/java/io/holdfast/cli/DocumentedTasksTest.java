@@ -140,7 +140,9 @@ class DocumentedTasksTest {
         Path settings = folder.resolve("cluster.yaml");
         ShellLine command = ShellLine.of(line.replace("cluster.yaml", settings.toString())
                 .replace("definitions.json", folder.resolve("definitions.json").toString())
+                .replace("backup.key", folder.resolve("backup.key").toString())
                 .replace("/backups", folder.toString())
+                .replaceFirst("--backup \\d\\S+", line.contains("--backup 2") ? "--backup " + firstBackup() : "")
                 .replaceFirst("--at \\S+", "--at " + beforeTheBackups)
                 .replace("--partitions 32", "--partitions 2") // for speed
                 .replace("queue purge", "queue purge --yes")
@@ -153,7 +155,7 @@ class DocumentedTasksTest {
                 .replace("PARTITION OFFSET", "0 1")
                 .replace("LEASE", line.contains("LEASE") ? lease(node) : "")
                 .replace(" --follow", ""));
-        if (line.contains("backup list") || line.contains("backup verify")) {
+        if (line.contains("backup list") || line.contains("backup verify") || line.contains("backup key")) {
             command.run();
         } else if (line.contains("backup restore")) {
             try (EmbeddedNode empty = EmbeddedNode.start()) {
@@ -167,6 +169,12 @@ class DocumentedTasksTest {
         } else {
             command.with("--address", node.address()).run(line.contains("# no:") ? 1 : 0);
         }
+    }
+
+    private String firstBackup() {
+        String table =
+                CommandRun.output("backup", "list", folder.resolve("main").toString());
+        return table.lines().toList().get(1).replaceFirst(" .*", "");
     }
 
     private static String lease(EmbeddedNode node) {
