@@ -131,11 +131,16 @@ public final class Reads {
                 long nanos = TimeUnit.SECONDS.toNanos(bound.getSeconds()) + bound.getNanos();
                 yield confirmed(replica, replica.barrier(nanos), deadline);
             }
-            default ->
-                timely(replica.barrier(), deadline)
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                MissingMajority.explain(state, replica.group().group(), failure)));
+            default -> linearizable(replica, deadline);
         };
+    }
+
+    private CompletableFuture<Void> linearizable(PartitionReplica replica, long deadline) {
+        GroupId group = replica.group().group();
+        long end = replica.group().leaderNode() == 0 ? MissingMajority.endOfWait(state, group, deadline) : deadline;
+        return timely(replica.barrier(), end)
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(MissingMajority.explain(state, group, failure)));
     }
 
     private CompletableFuture<Void> confirmed(

@@ -79,6 +79,13 @@ public final class MissingMajority {
                 && isMissing(state.health().of(group));
     }
 
+    /** The same for a single wait: its deadline, or an earlier one. */
+    public static long endOfWait(ClusterState state, GroupId group, long deadlineNanos) {
+        return isMissing(state.health().of(group))
+                ? deadlineNanos - (long) ((deadlineNanos - System.nanoTime()) * SHARE_FOR_THE_ANSWER)
+                : deadlineNanos;
+    }
+
     private static boolean isMissing(GroupHealth health) {
         return health.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_LOST
                 || health.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_DOWN;
