@@ -163,8 +163,7 @@ final class RecoveryPlanner {
         boolean hasLostVoter = best != null
                 && best.getVoterSetsList().stream()
                         .anyMatch(voters -> !Collections.disjoint(voters.getNamesList(), lost));
-        // A survivor that lags may not know the lost voters. The answers about a group that works can be of different
-        // moments.
+        // A survivor that lags may not know the lost voters.
         if (!hasLostVoter
                 && (Collections.disjoint(Recoveries.holders(partition), named)
                         || replicas.stream().anyMatch(ListedSurvivor::getKnowsLeader))) {
