@@ -44,8 +44,10 @@ final class SessionRestore {
         if (source == null) {
             return;
         }
-        List<Long> topicIds =
-                source.topics().stream().map(Snapshot.TopicPart::topicId).toList();
+        // Older nodes refuse the ids, and must still take the backups that were made from them.
+        List<Long> topicIds = CutPart.in(source).time().isEmpty()
+                ? List.of()
+                : source.topics().stream().map(Snapshot.TopicPart::topicId).toList();
         try {
             // First, because a session can have a retained message in flight.
             restore(
