@@ -100,24 +100,14 @@ final class DeclarationRestore {
         places.forEach((name, place) -> {
             // Without its group, the queue would get a new one, which delivers settled messages again.
             if (!progress.isIncomplete(place.topic())) {
-                if (place.queue().arguments().containsKey("x-expires")) {
-                    progress.mayExpire(place.topic());
-                }
                 progress.attempt(
                         "queue " + name,
                         List.of(),
-                        progress.unlessExpired(
-                                place.topic(), () -> client.backups().restoreQueue(place.queue(), place.ownsTopic())));
+                        () -> client.backups().restoreQueue(place.queue(), place.ownsTopic()));
             }
         });
         for (Binding binding : chosen.bindings()) {
-            Place queue =
-                    binding.destinationType() == DestinationType.QUEUE ? places.get(Name.destination(binding)) : null;
-            Runnable bind = () -> cluster.bind(binding);
-            progress.attempt(
-                    "the binding of " + Declarations.text(binding),
-                    List.of(),
-                    queue == null ? bind : progress.unlessExpired(queue.topic(), bind));
+            progress.attempt("the binding of " + Declarations.text(binding), List.of(), () -> cluster.bind(binding));
         }
     }
 }

@@ -8,7 +8,6 @@ import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.declare.ConfigText;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupConfig;
-import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
@@ -40,17 +39,12 @@ final class GroupRestore {
      */
     private static final Position UNFINISHED = Position.time(Instant.EPOCH);
 
-    private static final Set<ErrorReason> GONE =
-            Set.of(ErrorReason.TOPIC_NOT_FOUND, ErrorReason.GROUP_NOT_FOUND, ErrorReason.QUEUE_NOT_FOUND);
-
     private final HoldfastClient client;
     private final RestoreChoice choice;
     private final CutRestore cut;
     private final List<String> failures = new ArrayList<>();
     /** The topics of the groups that have failed. */
     private final Set<String> incomplete = new HashSet<>();
-    /** The topics of queues that can end during the restore, because nobody uses them. */
-    private final Set<String> expiring = new HashSet<>();
     /** Queue groups that are paused, and have their positions. */
     private final List<Positioned> positioned = new ArrayList<>();
 
@@ -92,9 +86,7 @@ final class GroupRestore {
                 attempt(
                         what,
                         List.of(),
-                        unlessExpired(
-                                group.topic(),
-                                () -> client.queueGroups().update(group.topic(), group.name(), group.config())));
+                        () -> client.queueGroups().update(group.topic(), group.name(), group.config()));
             }
         }
     }
@@ -121,28 +113,10 @@ final class GroupRestore {
         }
     }
 
-    /** Says that the queue of this topic has {@code x-expires}. */
-    void mayExpire(String topic) {
-        expiring.add(topic);
-    }
-
-    /** A step that counts as done if the queue of the topic has expired. */
-    Runnable unlessExpired(String topic, Runnable step) {
-        return () -> {
-            try {
-                step.run();
-            } catch (HoldfastException e) {
-                if (!expiring.contains(topic) || !GONE.contains(e.reason())) {
-                    throw e;
-                }
-            }
-        };
-    }
-
     /** For a step that sends records elsewhere. After a failure their target may be missing, so the step waits for the resumed restore. */
     void attemptIfComplete(String what, String topic, Runnable restore) {
         if (failures.isEmpty()) {
-            attempt(what, List.of(topic), unlessExpired(topic, restore));
+            attempt(what, List.of(topic), restore);
         } else {
             failures.add(what);
             incomplete.add(topic);
@@ -300,7 +274,7 @@ final class GroupRestore {
         if (incomplete.contains(topic) && (config.settled() != SettledRetention.KEEP || config.protectUnsettled())) {
             failures.add(what + ", which would delete records of these groups");
         } else {
-            attempt(what, List.of(), unlessExpired(topic, () -> client.topics().update(topic, config)));
+            attempt(what, List.of(), () -> client.topics().update(topic, config));
         }
     }
 
