@@ -16,6 +16,7 @@ import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,14 @@ public final class Errors {
         }
         if (cause instanceof StatusRuntimeException status) {
             return of(status);
+        }
+        if (cause instanceof TimeoutException) {
+            return new Refusal(
+                    ErrorReason.ERROR_REASON_DEADLINE_EXPIRED,
+                    WriteOutcome.WRITE_OUTCOME_UNKNOWN,
+                    "try again, or send less: the node did not finish the request in time",
+                    null,
+                    Map.of());
         }
         LOG.error("unexpected failure of a request", cause);
         return new Refusal(

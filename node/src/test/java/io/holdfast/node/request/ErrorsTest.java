@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,14 @@ class ErrorsTest {
         assertThat(status.getStatus().getCode()).isEqualTo(Status.Code.UNKNOWN);
         assertThat(Errors.refusal(status).reason()).isEqualTo(reason);
         assertThat(Errors.refusal(status).outcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void shouldNotTakeATimeoutForAFaultOfTheNode() {
+        Refusal refusal = Errors.refusal(new TimeoutException());
+
+        assertThat(refusal.reason()).isEqualTo(ErrorReason.ERROR_REASON_DEADLINE_EXPIRED);
+        assertThat(refusal.outcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
     }
 
     @Test
