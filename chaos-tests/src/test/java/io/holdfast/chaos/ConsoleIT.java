@@ -467,6 +467,7 @@ class ConsoleIT extends HealthyCluster {
         assertThat(committed()).as("before the confirmation").isEqualTo(20);
         browser.click("Move");
         RunningCluster.await("the new position", RunningCluster.PATIENCE, () -> committed() == 10);
+        browser.go("topics"); // the page of the group would ask for it while it is deleted
         client.consumerGroups().delete("audit");
         try (GroupConsumer member = client.newGroupConsumer(GroupConsumerSettings.of("audit", "orders"))) {
             int read = 0;
