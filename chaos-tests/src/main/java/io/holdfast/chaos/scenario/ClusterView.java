@@ -192,6 +192,14 @@ final class ClusterView {
         return Objects.requireNonNull(last.get());
     }
 
+    void awaitReplicas(String topic, int replicas) {
+        await(
+                replicas + " replicas of " + topic,
+                MOVE_PATIENCE,
+                () -> routes(topic).stream()
+                        .allMatch(route -> route.replicaNodes().size() == replicas));
+    }
+
     /** Waits until each replica of a topic has all there is. */
     void awaitCaughtUp(String topic) {
         for (PartitionDescription route : routes(topic)) {

@@ -79,6 +79,7 @@ final class ProcedureScripts {
         run.awaitExit(returning);
         run.loseDisk(returning);
         run.startAndAwaitReady(nodes);
+        run.awaitAllReplicated();
         run.checkOneCluster();
         run.checkUndamaged();
     }

@@ -530,6 +530,11 @@ public final class Run {
         workloads.forEach(this::awaitCaughtUp);
     }
 
+    /** Waits until all nodes have replicas of the workloads' topics. */
+    void awaitAllReplicated() {
+        workloads.forEach(workload -> cluster.awaitReplicas(workload.topic(), nodes().size()));
+    }
+
     void awaitCaughtUp(Workload workload) {
         cluster.awaitCaughtUp(workload.topic());
     }
