@@ -42,7 +42,7 @@ public final class MqttChecker implements Checker {
     private final Map<Long, Long> lastAcknowledgedBeforeRead = new HashMap<>();
 
     private final SetMultimap<String, Message> receivedSinceRollback = HashMultimap.create();
-    /** Unanswered at a rollback, which forgets the packet ids of publishers. */
+    /** Unanswered at a rollback, or still on their way to a subscription. */
     private final Set<Message> mayBeStoredTwice = new HashSet<>();
 
     private final List<String> ended = new ArrayList<>();
@@ -136,6 +136,7 @@ public final class MqttChecker implements Checker {
     public void rollBack(Rollback rollback) {
         receivedSinceRollback.clear();
         mayBeStoredTwice.addAll(Sets.difference(published, acknowledged));
+        received.values().forEach(arrived -> mayBeStoredTwice.addAll(Sets.difference(published, arrived)));
     }
 
     @Override

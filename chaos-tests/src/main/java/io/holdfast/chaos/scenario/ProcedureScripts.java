@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Scripts in which disks are lost, and an operator follows the manual. */
 final class ProcedureScripts {
-    /** Longer than producers retry. A recovery forgets their sequences, so it would store a retry again. */
+    /** Longer than producers retry. The retry of a lost record would give its value a second offset. */
     private static final int OUTAGE_SECONDS = 12;
 
     private ProcedureScripts() {}

@@ -253,9 +253,12 @@ class RollbackTest {
     void shouldRepeatAnMqttDeliveryOnce() {
         Object first = list("exact", "a", 1, 2);
         told.done(0, "mqtt-publish", list("a", 1)).done(0, "mqtt-receive", first);
+        Object underWay = list("exact", "will", 4, 2);
+        told.done(0, "mqtt-publish", list("will", 4));
         told.atRisk().done(0, "mqtt-publish", list("a", 2)).rollBack(RECOVERY);
 
         told.done(0, "mqtt-receive", list("other", "a", 2, 2)).done(0, "mqtt-receive", list("other", "a", 2, 2));
+        told.done(0, "mqtt-receive", underWay).done(0, "mqtt-receive", underWay);
         told.done(0, "mqtt-receive", first).done(0, "mqtt-end", list("exact"));
         assertFinds(new MqttChecker());
 
