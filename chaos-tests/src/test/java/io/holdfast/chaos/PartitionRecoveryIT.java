@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -169,6 +170,13 @@ class PartitionRecoveryIT {
     @Order(4)
     void shouldRestoreTheCopiesOnNodesThatReturnEmpty() {
         replaceDisks(4, 5);
+        await(
+                "the empty nodes to be ready",
+                PATIENCE,
+                () -> ReadinessIT.isReady(cluster, 4) && ReadinessIT.isReady(cluster, 5));
+
+        assertThat(replicasOn(4)).isEqualTo(replicasOn(3));
+        assertThat(replicasOn(5)).isEqualTo(replicasOn(3));
 
         awaitEqualReplicas();
 
@@ -220,6 +228,12 @@ class PartitionRecoveryIT {
                 PATIENCE,
                 () -> client.cluster().recovery().plan(List.of(lost), 0, false).partitions().stream()
                         .anyMatch(partition -> partition.survivor() != 0));
+    }
+
+    private static Set<String> replicasOn(int node) {
+        return client.cluster().describe(cluster.address(node)).replicas().stream()
+                .map(replica -> replica.partition().toString())
+                .collect(Collectors.toSet());
     }
 
     private static void replaceDisks(Integer... nodes) {

@@ -88,7 +88,7 @@ class ReadinessIT {
         cluster.start(node);
     }
 
-    private static boolean isReady(EmbeddedCluster cluster, int node) {
+    static boolean isReady(EmbeddedCluster cluster, int node) {
         return HealthGrpc.newBlockingStub(cluster.channel(node))
                         .withWaitForReady()
                         .check(HealthCheckRequest.getDefaultInstance())

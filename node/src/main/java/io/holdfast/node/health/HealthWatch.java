@@ -127,7 +127,8 @@ public final class HealthWatch implements Closeable {
         String incarnation = metadata.self().incarnation();
         String before = health.report(state.nodeId()).getNotReady();
         health.reported(state.nodeId(), incarnation, report.setNotReady(before).build()); // readiness depends on it
-        String why = Readiness.whyNot(state, wasLoading || isCutOff(), checks.awaited());
+        String why = Readiness.whyNot(
+                state, wasLoading || isCutOff(), checks.awaited(), MissingCopies.of(state, isReturning));
         isReturning &= !why.isEmpty() || checks.missesTopics();
         publish(why);
         health.reported(state.nodeId(), incarnation, report.setNotReady(why).build());

@@ -22,8 +22,9 @@ public final class Readiness {
      *
      * @param lacksMajority whether the node has not reached a majority since its start, or is cut off
      * @param awaited the replicas that have not caught up since the node was away
+     * @param missingCopies see {@link MissingCopies}
      */
-    static String whyNot(ClusterState state, boolean lacksMajority, List<GroupId> awaited) {
+    static String whyNot(ClusterState state, boolean lacksMajority, List<GroupId> awaited, int missingCopies) {
         GroupHealth metadata = state.health().of(GroupId.METADATA);
         if (metadata.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_LOST
                 && metadata.replicas().get(state.nodeId()) != ReplicaState.REPLICA_STATE_EMPTY) {
@@ -34,6 +35,9 @@ public final class Readiness {
         }
         if (awaited.contains(GroupId.METADATA)) {
             return CATCHING_UP + "the metadata of this node are not in sync yet";
+        }
+        if (missingCopies > 0) {
+            return CATCHING_UP + missingCopies + " partitions still get their copies after a recovery";
         }
         long left = awaited.stream()
                 .filter(group -> waitsFor(state.health().of(group), state.nodeId()))
