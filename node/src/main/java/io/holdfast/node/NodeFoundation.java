@@ -2,9 +2,11 @@ package io.holdfast.node;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.DirectMemory;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.gateway.GatewayPorts;
 import io.holdfast.node.gateway.http.HttpServer;
@@ -36,6 +38,7 @@ final class NodeFoundation {
     final MetricRegistry registry = new MetricRegistry();
     final PrometheusRegistry figures = new PrometheusRegistry();
     final NodeThreads threads;
+    final MemoryBudget memory;
     final StateTables tables;
     final NodeIdentity identity;
     final Greetings greetings;
@@ -60,6 +63,8 @@ final class NodeFoundation {
         SecondCluster.checkNotFound(data);
         disk = new DiskSpace(data, config.diskFreeBytesMin());
         threads = steps.started("threads", new NodeThreads());
+        memory = new MemoryBudget(Runtime.getRuntime().maxMemory(), DirectMemory.max(), threads.requests);
+        MemoryGauges.register(figures, memory);
         try (NativeFolder libraries = NativeFolder.of(data)) {
             NativeLibraries.loadAll(libraries.path());
             tables = steps.started("state tables", StateTables.open(data.resolve("state"), libraries.path()));

@@ -101,7 +101,8 @@ final class NodeServices {
                         .around(new MetadataRefresh(state, groups.metadataClient, threads.requests)
                                 .around(operations.remembering(base.server))),
                 threads.requests,
-                threads.timer);
+                threads.timer,
+                base.memory);
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);

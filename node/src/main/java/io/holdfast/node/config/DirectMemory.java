@@ -4,11 +4,11 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
 /** The limit for memory outside the heap. */
-final class DirectMemory {
+public final class DirectMemory {
     private DirectMemory() {}
 
     /** Most bytes of direct memory that this process can allocate. Equal to the heap size unless configured. */
-    static long max() {
+    public static long max() {
         HotSpotDiagnosticMXBean hotspot = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         long configured = hotspot == null
                 ? 0

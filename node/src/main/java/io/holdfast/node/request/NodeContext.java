@@ -1,5 +1,6 @@
 package io.holdfast.node.request;
 
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
@@ -22,7 +23,8 @@ public record NodeContext(
         NodeMetrics metrics,
         ApiRegistry api,
         Executor executor,
-        ScheduledExecutorService timer) {
+        ScheduledExecutorService timer,
+        MemoryBudget memory) {
 
     /** The context of a request that this node makes on its own behalf. */
     public RequestContext ownRequest() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.pubsub.ApiCalls;
@@ -43,7 +44,8 @@ class NodeTransactionsTest {
                     null,
                     null,
                     Runnable::run,
-                    null),
+                    null,
+                    TestMemory.ofDefaultNode()),
             new Coordinator(),
             (task, delayNanos) -> task.run());
 

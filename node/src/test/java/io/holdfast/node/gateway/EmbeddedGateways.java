@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.Timer;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.live.LiveBus;
@@ -51,7 +52,18 @@ public final class EmbeddedGateways {
             ClusterState state, GatewayOperations operations, ScheduledExecutorService threads) {
         AccessControl access = new AccessControl(state, false, new AuditLog(null));
         return new GatewayContext(
-                new NodeContext(null, state, null, access, null, null, null, null, threads, threads),
+                new NodeContext(
+                        null,
+                        state,
+                        null,
+                        access,
+                        null,
+                        null,
+                        null,
+                        null,
+                        threads,
+                        threads,
+                        TestMemory.ofDefaultNode()),
                 operations,
                 null,
                 null,
@@ -69,7 +81,17 @@ public final class EmbeddedGateways {
         NodeConfig config = ConfigSource.load(null, Map.of(), List.of(settings));
         MetricRegistry registry = new MetricRegistry();
         NodeContext node = new NodeContext(
-                config, state, null, access, null, null, new NodeMetrics(registry), null, Runnable::run, timer);
+                config,
+                state,
+                null,
+                access,
+                null,
+                null,
+                new NodeMetrics(registry),
+                null,
+                Runnable::run,
+                timer,
+                TestMemory.ofDefaultNode());
         router = LiveRouter.of(node, new LiveBus(config.live(), registry), guard.rates());
         return new GatewayContext(node, new GatewayOperations(guard), null, router, null, null, null);
     }

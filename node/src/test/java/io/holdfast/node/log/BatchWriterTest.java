@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.ProducerIdSpace;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.log.KafkaProduce;
 import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
@@ -85,7 +86,8 @@ class BatchWriterTest {
 
     /** Sends the request as a client that has no permissions. */
     private void produce() {
-        NodeContext node = new NodeContext(null, state, null, access, null, null, null, null, Runnable::run, null);
+        NodeContext node = new NodeContext(
+                null, state, null, access, null, null, null, null, Runnable::run, null, TestMemory.ofDefaultNode());
         new KafkaProduce(new GatewayContext(node, null, null, null, null, null, new BatchWriter(state, access, null)))
                 .produce(
                         new RequestContext(Caller.ANONYMOUS, "", 0, false, true, new CompletableFuture<>()),

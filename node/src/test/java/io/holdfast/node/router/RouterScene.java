@@ -16,6 +16,7 @@ import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.RegisterNodeCommand;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.live.LiveBus;
@@ -88,7 +89,18 @@ final class RouterScene {
                 new AccessControl(state, isSecured, (context, call, needs, refusal) -> audited.add(call));
         bus = new LiveBus(config.live(), metrics);
         router = new Router(
-                new NodeContext(config, state, null, access, null, null, new NodeMetrics(metrics), null, time, never),
+                new NodeContext(
+                        config,
+                        state,
+                        null,
+                        access,
+                        null,
+                        null,
+                        new NodeMetrics(metrics),
+                        null,
+                        time,
+                        never,
+                        TestMemory.ofDefaultNode()),
                 bus,
                 new AccessGuard(access, state, time, never).rates(),
                 log,

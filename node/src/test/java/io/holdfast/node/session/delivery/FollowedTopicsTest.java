@@ -13,6 +13,7 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.session.client.Qos;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 class FollowedTopicsTest {
     /** Homes that list their subjects need nothing of it. */
-    private static final NodeContext NODE = new NodeContext(null, null, null, null, null, null, null, null, null, null);
+    private static final NodeContext NODE =
+            new NodeContext(null, null, null, null, null, null, null, null, null, null, TestMemory.ofDefaultNode());
 
     @Test
     void shouldKeepAFormerHomeWhenItsFiltersChange() throws IOException {

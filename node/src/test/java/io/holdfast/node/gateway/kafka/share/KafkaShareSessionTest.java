@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.Place;
@@ -65,7 +66,17 @@ class KafkaShareSessionTest {
 
     private GatewayContext gateway() {
         NodeContext node = new NodeContext(
-                null, state, null, new AccessControl(state, false, null), null, null, null, null, Runnable::run, null);
+                null,
+                state,
+                null,
+                new AccessControl(state, false, null),
+                null,
+                null,
+                null,
+                null,
+                Runnable::run,
+                null,
+                TestMemory.ofDefaultNode());
         return new GatewayContext(node, operations, null, null, null, null, null);
     }
 

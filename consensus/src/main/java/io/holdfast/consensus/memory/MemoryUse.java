@@ -1,0 +1,70 @@
+package io.holdfast.consensus.memory;
+
+import java.util.Locale;
+
+/** The shares of the budget. Each has a guaranteed and a largest part, in percent of the budget for its kind of memory. */
+public enum MemoryUse {
+    /** Connections, and their channels, streams and consumers. */
+    CONNECTIONS(MemoryKind.HEAP, 5, 40),
+
+    /** Requests, from their first byte until the answer. */
+    REQUESTS(MemoryKind.HEAP, 8, 40),
+
+    /** Messages that a client has sent in part, or in a transaction that is still open. */
+    UNCOMMITTED(MemoryKind.HEAP, 2, 40),
+
+    /** Accepted messages on their way to the leader of their partition. */
+    WRITES(MemoryKind.HEAP, 5, 20),
+
+    /** Batches that a leader is replicating. */
+    PROPOSALS(MemoryKind.HEAP, 5, 20),
+
+    /** Stored records on their way to clients. */
+    RESPONSES(MemoryKind.HEAP, 10, 40),
+
+    /** Live messages that wait for subscribers. */
+    LIVE(MemoryKind.HEAP, 4, 40),
+
+    /** Messages in temporary queues. */
+    TEMPORARY_QUEUES(MemoryKind.HEAP, 4, 40),
+
+    /** Dead letters on their way. */
+    DEAD_LETTERS(MemoryKind.HEAP, 2, 10),
+
+    /** Records in open requests to the endpoints of push groups. */
+    PUSH(MemoryKind.HEAP, 2, 20),
+
+    /** Records that queue groups have read. */
+    RECORD_CACHE(MemoryKind.HEAP, 2, 20),
+
+    /** Entries of Raft logs. */
+    RAFT_CACHE(MemoryKind.HEAP, 3, 20),
+
+    /** Replicated state, which a replica cannot refuse. */
+    STATE(MemoryKind.HEAP, 0, 100),
+
+    /** Buffers from which sockets send records without a copy. */
+    READ_BUFFERS(MemoryKind.DIRECT, 5, 20),
+
+    /** Buffers through which Raft logs are written. */
+    RAFT_BUFFERS(MemoryKind.DIRECT, 10, 80);
+
+    private final MemoryKind kind;
+    final int guaranteedPercent;
+    final int percentMax;
+
+    MemoryUse(MemoryKind kind, int guaranteedPercent, int percentMax) {
+        this.kind = kind;
+        this.guaranteedPercent = guaranteedPercent;
+        this.percentMax = percentMax;
+    }
+
+    public MemoryKind kind() {
+        return kind;
+    }
+
+    /** Its name in metrics. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
