@@ -1,6 +1,7 @@
 package io.holdfast.node;
 
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
@@ -139,7 +140,7 @@ final class NodeServices {
                 new SubjectIndexer(
                         state, base.data.resolve(DataParts.SUBJECTS), base.disk::isNearlyFull, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
-        LiveBus bus = new LiveBus(config.live(), base.registry);
+        LiveBus bus = new LiveBus(config.live(), base.memory, base.registry);
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
@@ -174,7 +175,12 @@ final class NodeServices {
         Logins logins = security.logins();
         gateways = steps.started(
                 "gateways",
-                new RunningGateways(gateway, logins, security.guard().rates(), base.gatewayPorts));
+                new RunningGateways(
+                        gateway,
+                        base.memory.share(MemoryUse.SOCKETS),
+                        logins,
+                        security.guard().rates(),
+                        base.gatewayPorts));
         for (Gateway.Registration registration : GATEWAYS) {
             gateways.start(registration);
         }

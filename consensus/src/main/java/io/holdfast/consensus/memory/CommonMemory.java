@@ -24,6 +24,10 @@ final class CommonMemory {
         return false;
     }
 
+    void reclaim() {
+        onShortage.run();
+    }
+
     /** Also beyond what is free. */
     void borrow(long bytes) {
         if (bytes > 0 && free.addAndGet(-bytes) < 0) {

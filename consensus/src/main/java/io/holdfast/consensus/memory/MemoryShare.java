@@ -83,6 +83,13 @@ public final class MemoryShare {
         return Math.max(0, Math.min(bytesMax - now, Math.max(0, guaranteedBytes - now) + common.free()));
     }
 
+    /** For a use that refuses before its share is full: if other shares keep it from its largest part, they free what they can. */
+    public void askForMore() {
+        if (available() < bytesMax - used.get()) {
+            common.reclaim();
+        }
+    }
+
     /** What it can have whatever the other shares use. */
     public long guaranteedBytes() {
         return Math.min(guaranteedBytes, bytesMax);

@@ -28,6 +28,9 @@ public enum MemoryUse {
     /** Messages in temporary queues. */
     TEMPORARY_QUEUES(MemoryKind.HEAP, 4, 40),
 
+    /** Live and temporary messages on their way to another node, and those that consumers hold from its temporary queues. */
+    LINKS(MemoryKind.HEAP, 1, 40),
+
     /** Dead letters on their way. */
     DEAD_LETTERS(MemoryKind.HEAP, 2, 10),
 
@@ -45,6 +48,9 @@ public enum MemoryUse {
 
     /** Buffers from which sockets send records without a copy. */
     READ_BUFFERS(MemoryKind.DIRECT, 5, 20),
+
+    /** Frames that wait for the sockets of NATS, MQTT, AMQP and STOMP. */
+    SOCKETS(MemoryKind.DIRECT, 15, 40),
 
     /** Buffers through which Raft logs are written. */
     RAFT_BUFFERS(MemoryKind.DIRECT, 10, 80);

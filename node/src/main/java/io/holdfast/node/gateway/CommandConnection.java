@@ -85,6 +85,7 @@ public final class CommandConnection {
             Logins logins,
             ArrivalMemory memory,
             Function<Runnable, Backlog> backlogs,
+            SocketMemory sockets,
             Executor executor) {
         this.socket = socket;
         this.channel = socket.channel();
@@ -92,9 +93,10 @@ public final class CommandConnection {
         this.executor = executor;
         Events events = new Events();
         this.frames = new IncomingFrames(channel, memory, events);
-        this.webSocket = overWebSocket == null ? null : new WebSocketFrames(overWebSocket, this::endInput);
-        this.output = new OutgoingBytes(
-                channel, webSocket, backlogs.apply(() -> execute(this::evict)), () -> execute(frames::resume));
+        this.webSocket = overWebSocket == null
+                ? null
+                : new WebSocketFrames(overWebSocket, pong -> output().pong(pong), this::endInput);
+        this.output = new OutgoingBytes(channel, webSocket, backlogs, sockets, () -> execute(frames::resume));
         this.protocol = gateway.connected(this);
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW));
         if (webSocket != null) {
@@ -238,11 +240,6 @@ public final class CommandConnection {
             output.finish().addListener(written -> endOutput());
             execute(frames::resume);
         }
-    }
-
-    private void evict() {
-        LOG.info("closing the connection of {}: it reads nothing, and others need the memory", channel.remoteAddress());
-        channel.close();
     }
 
     private void endOutput() {

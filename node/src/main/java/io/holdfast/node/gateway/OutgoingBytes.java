@@ -1,17 +1,24 @@
 package io.holdfast.node.gateway;
 
+import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
+
 import com.google.common.primitives.Bytes;
+import com.google.protobuf.ByteString;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.EventLoops;
+import io.holdfast.node.live.FanoutMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,14 +29,20 @@ import org.slf4j.LoggerFactory;
  * commands are never dropped: the connection stops reading instead. Deliveries from queues are never dropped either: their queues wait for
  * {@link #whenRoom}, and the connection still reads acknowledgements.
  *
+ * <p>A large body is not copied when it is added, so all its receivers share it. The event loop copies it piece by piece, as the socket takes
+ * it.
+ *
  * <p>Any thread, unless a method says otherwise. A caller can hold this object's lock to decide and add in one step.
  */
 public final class OutgoingBytes {
+    /** A smaller body is always copied, so a gateway can just as well encode it into its frame. */
+    public static final int SHARED_BYTES_MIN = FanoutMemory.SHARED_BYTES_MIN;
+
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingBytes.class);
     private static final int CHUNK_BYTES_MIN = 256;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
-    private static final int ANSWER_BYTES_MAX = 256 << 10;
-    private static final int DELIVERY_BYTES_MAX = 256 << 10;
+    /** A body up to this size is copied while there is much room, which is faster. */
+    private static final int COPIED_BYTES_MAX = 32 << 10;
     /** A smaller frame is joined first, because each write to a buffer costs more than copying it. */
     private static final int JOINED_BYTES_MAX = 512;
 
@@ -39,38 +52,49 @@ public final class OutgoingBytes {
     private final Channel channel;
     private final @Nullable WebSocketFrames webSocket;
     private final Backlog backlog;
+    private final SocketMemory.Account memory;
     private final Runnable onFewAnswers;
     private final Runnable send = this::send;
-    private final AtomicLong answerBytes = new AtomicLong();
+    private final AtomicLong writtenBytes = new AtomicLong();
+    private volatile boolean hasManyAnswers;
 
     // Guarded by this object.
-    private final Deque<Chunk> chunks = new ArrayDeque<>();
+    private final Deque<OutgoingChunk> chunks = new ArrayDeque<>();
     private int nextChunkBytes = CHUNK_BYTES_MIN;
     /** The event loop will send, at the latest when the client reads again. */
     private boolean isDue;
 
     private boolean hasEnded;
+    private int windowBytes;
+    private long answerBytes;
     private long deliveryBytes;
+    private int deliveryBodies;
     private @Nullable CompletableFuture<Void> roomForDeliveries;
 
-    private static final class Chunk {
-        final ByteBuf bytes;
-        int answerBytes;
-        int deliveryBytes;
+    // Only for the event loop.
+    /** The chunk whose body is being written. */
+    private @Nullable OutgoingChunk begun;
+    /** Of the pieces of bodies that the socket has not taken yet. */
+    private int pieceBytes;
 
-        Chunk(ByteBuf bytes) {
-            this.bytes = bytes;
-        }
-    }
+    private @Nullable ChannelPromise finished;
+    private boolean hasWrittenAll;
 
     /**
      * @param webSocket makes one message of the bytes of each call; null on a plain socket
      * @param onFewAnswers runs when {@link #hasManyAnswers} becomes false
      */
-    OutgoingBytes(Channel channel, @Nullable WebSocketFrames webSocket, Backlog backlog, Runnable onFewAnswers) {
+    OutgoingBytes(
+            Channel channel,
+            @Nullable WebSocketFrames webSocket,
+            Function<Runnable, Backlog> backlogs,
+            SocketMemory sockets,
+            Runnable onFewAnswers) {
         this.channel = channel;
         this.webSocket = webSocket;
-        this.backlog = backlog;
+        this.backlog = backlogs.apply(this::evict);
+        this.memory = sockets.open(this::evict);
+        this.windowBytes = memory.windowBytes();
         this.onFewAnswers = onFewAnswers;
     }
 
@@ -80,7 +104,12 @@ public final class OutgoingBytes {
 
     /** Whether so many answers wait for the client that the connection reads no further commands. */
     public boolean hasManyAnswers() {
-        return answerBytes.get() > ANSWER_BYTES_MAX;
+        return hasManyAnswers;
+    }
+
+    /** What the socket has taken so far. It also grows within a large body. */
+    public long writtenBytes() {
+        return writtenBytes.get();
     }
 
     /** Whether the connection closes, and takes no further frames. */
@@ -88,13 +117,26 @@ public final class OutgoingBytes {
         return hasEnded;
     }
 
-    public synchronized void answer(byte[] bytes) {
-        byte[] frame = webSocket == null ? bytes : webSocket.message(bytes, bytes.length);
-        Chunk chunk = room(frame.length);
+    public void answer(byte[] bytes) {
+        addAnswer(webSocket == null ? bytes : webSocket.message(bytes, bytes.length));
+    }
+
+    /** Adds a whole frame of WebSocket. A client that reads nothing gets none, because they would pile up. */
+    void pong(byte[] frame) {
+        if (!hasManyAnswers) {
+            addAnswer(frame);
+        }
+    }
+
+    private synchronized void addAnswer(byte[] frame) {
+        OutgoingChunk chunk = countedRoom(frame.length);
         if (chunk != null) {
             chunk.bytes.writeBytes(frame);
             chunk.answerBytes += frame.length;
-            answerBytes.addAndGet(frame.length);
+            answerBytes += frame.length;
+            if (answerBytes > windowBytes) {
+                hasManyAnswers = true;
+            }
         }
     }
 
@@ -102,17 +144,52 @@ public final class OutgoingBytes {
     public synchronized void delivery(byte[] bytes, int count) {
         byte[] frames = webSocket == null ? bytes : webSocket.message(bytes, count);
         int length = webSocket == null ? count : frames.length;
-        Chunk chunk = room(length);
+        OutgoingChunk chunk = deliveryRoom(length);
         if (chunk != null) {
             chunk.bytes.writeBytes(frames, 0, length);
-            chunk.deliveryBytes += length;
-            deliveryBytes += length;
         }
     }
 
-    /** Completes when few deliveries wait for the client, or the connection has closed. */
+    /**
+     * Adds the frame of a delivery with a large body.
+     *
+     * @param rest what follows the head. The caller counts its memory until {@link #whenRoom} has completed
+     */
+    public synchronized void delivery(byte[] head, Iterable<ByteString> rest) {
+        byte[] start = webSocket == null ? head : webSocket.beginMessage(head, rest);
+        OutgoingBody body = new OutgoingBody(rest);
+        int size = body.remainingBytes();
+        boolean isCopied = size <= COPIED_BYTES_MAX && deliveryBytes + size <= windowBytes;
+        OutgoingChunk chunk = deliveryRoom(start.length + (isCopied ? size : 0));
+        if (chunk != null) {
+            chunk.bytes.writeBytes(start);
+            if (isCopied) {
+                body.copyTo(chunk.bytes, size);
+            } else {
+                deliveryBodies++;
+                attach(chunk, body, () -> releaseDeliveries(0, 1));
+            }
+        }
+    }
+
+    private @Nullable OutgoingChunk deliveryRoom(int size) {
+        OutgoingChunk chunk = countedRoom(size);
+        if (chunk != null) {
+            chunk.deliveryBytes += size;
+            deliveryBytes += size;
+        }
+        return chunk;
+    }
+
+    private void attach(OutgoingChunk chunk, OutgoingBody body, Runnable afterBody) {
+        chunk.body = body;
+        chunk.afterBody = afterBody;
+        nextChunkBytes = CHUNK_BYTES_MIN;
+    }
+
+    /** Completes when few deliveries wait for the client and none of them refers to its body, or the connection has closed. */
     public synchronized CompletableFuture<Void> whenRoom() {
-        if (hasEnded || deliveryBytes <= DELIVERY_BYTES_MAX) {
+        if (hasRoom()) {
             return CompletableFuture.completedFuture(null);
         }
         if (roomForDeliveries == null) {
@@ -121,12 +198,17 @@ public final class OutgoingBytes {
         return roomForDeliveries;
     }
 
-    private void releaseDeliveries(int bytes) {
+    private boolean hasRoom() {
+        return deliveryBodies == 0 && (hasEnded || deliveryBytes <= windowBytes);
+    }
+
+    private void releaseDeliveries(int bytes, int bodies) {
         CompletableFuture<Void> waiting;
         synchronized (this) {
             deliveryBytes -= bytes;
+            deliveryBodies -= bodies;
             waiting = roomForDeliveries;
-            if (waiting == null || (deliveryBytes > DELIVERY_BYTES_MAX && !hasEnded)) {
+            if (waiting == null || !hasRoom()) {
                 return;
             }
             roomForDeliveries = null;
@@ -137,9 +219,13 @@ public final class OutgoingBytes {
     /**
      * Adds the frame of a message, whose middle differs from subscriber to subscriber.
      *
+     * @param tail must not change. If it is large, all connections that get the same array share it
      * @return false if the message is dropped
      */
     public synchronized boolean message(byte[] head, byte[] middle, byte[] tail) {
+        if (tail.length >= SHARED_BYTES_MIN && (tail.length > COPIED_BYTES_MAX || !backlog.hasRoomForCopies())) {
+            return offerShared(Bytes.concat(head, middle), tail);
+        }
         if (webSocket == null) {
             return offer(head, middle, tail);
         }
@@ -147,9 +233,21 @@ public final class OutgoingBytes {
         return offer(webSocket.message(whole, whole.length), NOTHING, NOTHING);
     }
 
+    private boolean offerShared(byte[] head, byte[] tail) {
+        List<ByteString> rest = List.of(unsafeWrap(tail));
+        byte[] start = webSocket == null ? head : webSocket.beginMessage(head, rest);
+        OutgoingChunk chunk = !hasEnded && backlog.offer(start.length, tail, tail.length) ? room(start.length) : null;
+        if (chunk == null) {
+            return false;
+        }
+        chunk.bytes.writeBytes(start);
+        attach(chunk, new OutgoingBody(rest), () -> backlog.release(0, tail, tail.length));
+        return true;
+    }
+
     private boolean offer(byte[] head, byte[] middle, byte[] tail) {
         int size = head.length + middle.length + tail.length;
-        Chunk chunk = !hasEnded && backlog.offer(size) ? room(size) : null;
+        OutgoingChunk chunk = !hasEnded && backlog.offer(size) ? room(size) : null;
         if (chunk == null) {
             return false;
         }
@@ -165,22 +263,28 @@ public final class OutgoingBytes {
         return true;
     }
 
+    private @Nullable OutgoingChunk countedRoom(int size) {
+        OutgoingChunk chunk = room(size);
+        if (chunk != null && chunk.countedBytes == 0) {
+            chunk.countedBytes = chunk.bytes.capacity();
+            memory.take(chunk.countedBytes);
+            windowBytes = memory.windowBytes();
+        }
+        return chunk;
+    }
+
     /** Null if nothing more is sent. */
-    private @Nullable Chunk room(int size) {
+    private @Nullable OutgoingChunk room(int size) {
         if (hasEnded) {
             return null;
         }
-        Chunk last = chunks.peekLast();
-        if (last == null || last.bytes.writableBytes() < size) {
-            try {
-                last = new Chunk(channel.alloc().ioBuffer(Math.max(size, nextChunkBytes)));
-            } catch (
-                    OutOfMemoryError
-                            e) { // direct memory has a limit of its own, and the caller is another client's thread
-                hasEnded = true;
-                onLoop(() -> channel.pipeline().fireExceptionCaught(e));
+        OutgoingChunk last = chunks.peekLast();
+        if (last == null || !last.hasRoom(size)) {
+            ByteBuf buffer = allocate(Math.max(size, nextChunkBytes));
+            if (buffer == null) {
                 return null;
             }
+            last = new OutgoingChunk(buffer);
             chunks.add(last);
             // A frame is not divided, so a buffer has room for several frames, or for exactly one.
             nextChunkBytes =
@@ -191,6 +295,17 @@ public final class OutgoingBytes {
             EventLoops.afterReads(channel.eventLoop(), this::sendLater);
         }
         return last;
+    }
+
+    /** Null if no direct memory is left. That closes this connection; the caller can be the thread of another client. */
+    private synchronized @Nullable ByteBuf allocate(int size) {
+        try {
+            return channel.alloc().ioBuffer(size);
+        } catch (OutOfMemoryError e) {
+            hasEnded = true;
+            onLoop(() -> channel.pipeline().fireExceptionCaught(e));
+            return null;
+        }
     }
 
     void sendLater() {
@@ -207,15 +322,30 @@ public final class OutgoingBytes {
 
     /** While the client does not read, frames stay here, where they fill their buffers. On the event loop. */
     public void send() {
-        Chunk chunk;
-        while (channel.isWritable() && (chunk = take()) != null) {
-            write(chunk);
+        boolean hasWritten = true;
+        while (hasWritten && (finished == null ? channel.isWritable() : channel.isActive())) {
+            hasWritten = writeNext();
         }
         channel.flush();
     }
 
-    private synchronized @Nullable Chunk take() {
-        Chunk chunk = chunks.poll();
+    private boolean writeNext() {
+        if (begun != null && begun.body != null) {
+            return writePiece(begun.body, begun.afterBody);
+        }
+        OutgoingChunk chunk = take();
+        if (chunk != null) {
+            begun = chunk.body == null ? null : chunk;
+            write(chunk);
+        } else if (finished != null && !hasWrittenAll) {
+            hasWrittenAll = true;
+            channel.write(webSocket == null ? Unpooled.EMPTY_BUFFER : webSocket.lastFrame(), finished);
+        }
+        return chunk != null;
+    }
+
+    private synchronized @Nullable OutgoingChunk take() {
+        OutgoingChunk chunk = chunks.poll();
         if (chunk == null) {
             isDue = false;
         } else if (chunks.isEmpty()) {
@@ -224,41 +354,102 @@ public final class OutgoingBytes {
         return chunk;
     }
 
-    private void write(Chunk chunk) {
+    private void write(OutgoingChunk chunk) {
         int answers = chunk.answerBytes;
         int deliveries = chunk.deliveryBytes;
-        int messages = chunk.bytes.readableBytes() - answers - deliveries;
+        int counted = chunk.countedBytes;
+        int size = chunk.bytes.readableBytes();
         channel.write(chunk.bytes).addListener(written -> {
-            backlog.release(messages);
+            writtenBytes.addAndGet(size);
+            memory.release(counted);
+            backlog.release(size - answers - deliveries);
             if (deliveries > 0) {
-                releaseDeliveries(deliveries);
+                releaseDeliveries(deliveries, 0);
             }
-            long before = answers == 0 ? 0 : answerBytes.getAndAdd(-answers);
-            if (before > ANSWER_BYTES_MAX && before - answers <= ANSWER_BYTES_MAX) {
+            if (answers > 0 && releaseAnswers(answers)) {
                 onFewAnswers.run();
             }
         });
     }
 
-    /** Sends what has been added, and takes no more. On the event loop. */
+    /** Returns whether they were many, and are few now. */
+    private synchronized boolean releaseAnswers(int bytes) {
+        answerBytes -= bytes;
+        if (!hasManyAnswers || answerBytes > windowBytes) {
+            return false;
+        }
+        hasManyAnswers = false;
+        return true;
+    }
+
+    /** Returns false if the socket must first take the earlier pieces. */
+    private boolean writePiece(OutgoingBody body, Runnable afterBody) {
+        int size = Math.min(body.remainingBytes(), memory.windowBytes() / 2 - pieceBytes);
+        ByteBuf piece = size > 0 ? allocate(size) : null;
+        if (piece == null) {
+            return false;
+        }
+        body.copyTo(piece, size);
+        boolean isLast = body.remainingBytes() == 0;
+        begun = isLast ? null : begun;
+        pieceBytes += size;
+        memory.take(size);
+        channel.write(piece).addListener(written -> {
+            writtenBytes.addAndGet(size);
+            memory.release(size);
+            backlog.release(0); // the subscriber makes progress
+            pieceBytes -= size;
+            if (pieceBytes == 0 && begun != null) {
+                sendLater();
+            }
+        });
+        if (isLast) {
+            afterBody.run();
+        }
+        return true;
+    }
+
+    /** Takes no more frames. Sends at once what the socket takes, and the rest as the client reads. On the event loop. */
     ChannelFuture finish() {
         synchronized (this) {
             hasEnded = true;
         }
-        for (Chunk chunk = take(); chunk != null; chunk = take()) {
-            write(chunk);
-        }
-        return channel.writeAndFlush(webSocket == null ? Unpooled.EMPTY_BUFFER : webSocket.lastFrame());
+        ChannelPromise done = finished == null ? channel.newPromise() : finished;
+        finished = done;
+        long before;
+        do {
+            before = writtenBytes();
+            send();
+        } while (!hasWrittenAll && writtenBytes() > before);
+        return done;
     }
 
-    /** The connection has closed. */
+    /** Closes the connection without the frames that wait, because others need their memory. */
+    public void evict() {
+        onLoop(() -> {
+            if (channel.isActive()) {
+                LOG.info(
+                        "closing the connection of {}: it reads too slowly, and others need the memory",
+                        channel.remoteAddress());
+                channel.pipeline().firstContext().close(); // the handler of TLS would wait for the client
+            }
+        });
+    }
+
+    /** The connection has closed. On the event loop. */
     void discard() {
+        begun = null;
         synchronized (this) {
             hasEnded = true;
-            chunks.forEach(chunk -> chunk.bytes.release());
+            for (OutgoingChunk chunk : chunks) {
+                chunk.bytes.release();
+                memory.release(chunk.countedBytes);
+            }
             chunks.clear();
+            deliveryBodies = 0;
             backlog.close();
+            memory.close();
         }
-        releaseDeliveries(0);
+        releaseDeliveries(0, 0);
     }
 }

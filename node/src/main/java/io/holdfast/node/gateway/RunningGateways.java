@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.security.UserRates;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,11 +17,14 @@ public final class RunningGateways implements Closeable {
     private final UserRates rates;
     private final GatewayPorts ports;
     private final ArrivalMemory arrivals;
+    private final SocketMemory sockets;
     private final List<Gateway> gateways = new ArrayList<>();
     private final List<GatewayPort> open = new ArrayList<>();
 
-    public RunningGateways(GatewayContext context, Logins logins, UserRates rates, GatewayPorts ports) {
+    public RunningGateways(
+            GatewayContext context, MemoryShare forSockets, Logins logins, UserRates rates, GatewayPorts ports) {
         this.context = context;
+        this.sockets = new SocketMemory(forSockets, System::nanoTime);
         this.logins = logins;
         this.rates = rates;
         this.ports = ports;
@@ -48,7 +52,14 @@ public final class RunningGateways implements Closeable {
 
     private CommandConnection connect(CommandGateway gateway, ClientSocket socket, @Nullable WebSocketUse webSocket) {
         return new CommandConnection(
-                socket, gateway, webSocket, logins, arrivals, context.subjects()::openBacklog, context.executor());
+                socket,
+                gateway,
+                webSocket,
+                logins,
+                arrivals,
+                context.subjects()::openBacklog,
+                sockets,
+                context.executor());
     }
 
     /** Those that the HTTP port serves too. */

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Shorts;
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The frames of WebSocket (RFC 6455) for one {@link CommandConnection}. It passes payload on as it arrives, so the connection's limits of
@@ -38,6 +40,7 @@ final class WebSocketFrames extends ByteToMessageDecoder {
     private static final int LENGTH_64 = 127;
 
     private final boolean isText;
+    private final Consumer<byte[]> pongs;
     private final Runnable onClose;
     /** Of the payload that is arriving. */
     private long remaining;
@@ -46,11 +49,14 @@ final class WebSocketFrames extends ByteToMessageDecoder {
 
     private boolean isInMessage;
     private boolean hasInputEnded;
-    private boolean hasSentClose;
     private WebSocketCloseStatus status = WebSocketCloseStatus.NORMAL_CLOSURE;
 
-    /** @param onClose runs after the last payload was passed on, if the client closes or breaks the rules */
-    WebSocketFrames(WebSocketUse use, Runnable onClose) {
+    /**
+     * @param pongs sends a frame after the message that is being written
+     * @param onClose runs after the last payload was passed on, if the client closes or breaks the rules
+     */
+    WebSocketFrames(WebSocketUse use, Consumer<byte[]> pongs, Runnable onClose) {
+        this.pongs = pongs;
         this.isText = use.isText();
         this.onClose = onClose;
     }
@@ -64,11 +70,11 @@ final class WebSocketFrames extends ByteToMessageDecoder {
             remaining -= count;
             out.add(Unpooled.wrappedBuffer(unmasked(in, count)));
         } else if (in.readableBytes() >= 2) {
-            readHead(context, in);
+            readHead(in);
         }
     }
 
-    private void readHead(ChannelHandlerContext context, ByteBuf in) {
+    private void readHead(ByteBuf in) {
         int first = in.getUnsignedByte(in.readerIndex());
         int second = in.getUnsignedByte(in.readerIndex() + 1);
         int opcode = first & OPCODE;
@@ -95,9 +101,8 @@ final class WebSocketFrames extends ByteToMessageDecoder {
             endInput(in, WebSocketCloseStatus.NORMAL_CLOSURE);
         } else if (isControl) {
             byte[] payload = unmasked(in, code);
-            // A client that reads nothing gets no answers, which would pile up.
-            if (opcode == PING && !hasSentClose && context.channel().isWritable()) {
-                context.writeAndFlush(Unpooled.wrappedBuffer(frame(PONG, payload, code)));
+            if (opcode == PING) {
+                pongs.accept(frame(PONG, payload, code));
             }
         } else {
             remaining = length;
@@ -136,23 +141,35 @@ final class WebSocketFrames extends ByteToMessageDecoder {
         return frame(isText && Utf8.isWellFormed(bytes, 0, length) ? TEXT : BINARY, bytes, length);
     }
 
+    /** The message with the head and the rest, up to the end of the head. No character may span two parts. Any thread. */
+    byte[] beginMessage(byte[] head, Iterable<ByteString> rest) {
+        int length = head.length;
+        boolean isUtf8 = isText && Utf8.isWellFormed(head);
+        for (ByteString part : rest) {
+            length += part.size();
+            isUtf8 = isUtf8 && part.isValidUtf8();
+        }
+        return beginFrame(isUtf8 ? TEXT : BINARY, length, head, head.length);
+    }
+
     private static byte[] frame(int opcode, byte[] payload, int length) {
+        return beginFrame(opcode, length, payload, length);
+    }
+
+    /** With the first {@code count} of the payload's {@code length} bytes. */
+    private static byte[] beginFrame(int opcode, int length, byte[] payload, int count) {
         int lengthBytes = length <= SHORT_BYTES_MAX ? 0 : length <= 0xFFFF ? Short.BYTES : Long.BYTES;
-        ByteBuffer frame = ByteBuffer.allocate(2 + lengthBytes + length).put((byte) (FINAL | opcode));
+        ByteBuffer frame = ByteBuffer.allocate(2 + lengthBytes + count).put((byte) (FINAL | opcode));
         switch (lengthBytes) {
             case 0 -> frame.put((byte) length);
             case Short.BYTES -> frame.put((byte) LENGTH_16).putShort((short) length);
             default -> frame.put((byte) LENGTH_64).putLong(length);
         }
-        return frame.put(payload, 0, length).array();
+        return frame.put(payload, 0, count).array();
     }
 
-    /** The frame that closes the connection. Empty if it was asked for before. */
+    /** The frame that closes the connection. */
     ByteBuf lastFrame() {
-        if (hasSentClose) {
-            return Unpooled.EMPTY_BUFFER;
-        }
-        hasSentClose = true;
         byte[] code = Shorts.toByteArray((short) status.code());
         return Unpooled.wrappedBuffer(frame(CLOSE, code, code.length));
     }

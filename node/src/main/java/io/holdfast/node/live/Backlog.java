@@ -1,5 +1,7 @@
 package io.holdfast.node.live;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Counts the bytes that wait for one connection or stream, and decides whether a further message fits. Its owner keeps the messages: it
  * calls {@link #offer} before it queues one, and {@link #release} when bytes have left the process. Any thread.
@@ -7,6 +9,9 @@ package io.holdfast.node.live;
 public final class Backlog implements AutoCloseable {
     /** The node's budget is reserved in such steps, so that most messages do not touch it. */
     private static final long STEP_BYTES = 2 << 10;
+
+    /** About the heap with which a backlog and its owner refer to shared content. */
+    private static final long REFERENCE_BYTES = 512;
 
     /** A backlog up to this size has caught up, and never counts as far behind. */
     private static final long SHARE_FROM_BYTES = 16 << 10;
@@ -25,7 +30,10 @@ public final class Backlog implements AutoCloseable {
     private final Runnable discard;
 
     // Guarded by this object.
+    private final HeldContents shared;
+    /** Without the shared contents, as is {@code reserved}. */
     private long pending;
+
     private long reserved;
     private long dropped;
     private boolean isClosed;
@@ -41,10 +49,12 @@ public final class Backlog implements AutoCloseable {
 
     private volatile int pauseMs;
     private volatile long progressNanos;
+    private volatile long lastEmptyNanos;
 
     Backlog(BacklogBudget budget, Runnable discard) {
         this.budget = budget;
         this.discard = discard;
+        shared = new HeldContents(budget.memory);
     }
 
     /** Returns false if the message does not fit. It then counts as dropped. An empty backlog takes a message above its limit too. */
@@ -59,15 +69,36 @@ public final class Backlog implements AutoCloseable {
             }
         }
         budget.reclaimIfScarce();
-        return reserve(bytes);
+        return reserve(bytes, null, 0);
     }
 
-    private synchronized boolean reserve(long bytes) {
+    /**
+     * The same for a message whose content other backlogs can hold too. The node counts the content once.
+     *
+     * @param bytes without the content
+     */
+    public boolean offer(long bytes, Object content, long contentBytes) {
+        if (contentBytes < FanoutMemory.SHARED_BYTES_MIN) {
+            return offer(bytes + contentBytes);
+        }
+        budget.reclaimIfScarce();
+        return reserve(bytes + REFERENCE_BYTES, content, contentBytes);
+    }
+
+    /** Whether the node has so much room that the owner may copy content of moderate size, instead of sharing it. */
+    public boolean hasRoomForCopies() {
+        return budget.hasRoomForCopies();
+    }
+
+    private synchronized boolean reserve(long bytes, @Nullable Object content, long contentBytes) {
         if (isClosed) {
             return false;
         }
         long needed = Math.max(reserved, roundedUp(pending + bytes));
-        if (needed > reserved && !budget.grow(reserved, needed, isSlow)) {
+        long from = reserved + shared.bytes();
+        long to = needed + shared.bytes() + contentBytes;
+        long added = needed - reserved + (content != null && budget.memory.holders(content) == 0 ? contentBytes : 0);
+        if (to > from && !budget.allows(from, to, added, isSlow)) {
             isSlow = pending > 0;
             setReserved(reserved);
             countDropped(1);
@@ -75,6 +106,11 @@ public final class Backlog implements AutoCloseable {
         }
         if (pending == 0) {
             progressNanos = budget.now();
+            lastEmptyNanos = progressNanos;
+        }
+        budget.memory.take(needed - reserved);
+        if (content != null) {
+            shared.add(content, contentBytes);
         }
         pending += bytes;
         setReserved(needed);
@@ -85,8 +121,9 @@ public final class Backlog implements AutoCloseable {
         return (bytes + STEP_BYTES - 1) & -STEP_BYTES;
     }
 
-    private void setReserved(long bytes) {
-        reserved = bytes;
+    private void setReserved(long ownBytes) {
+        reserved = ownBytes;
+        long bytes = ownBytes + shared.bytes();
         if (bytes <= SHARE_FROM_BYTES) {
             pausedNanos = 0;
         }
@@ -111,8 +148,19 @@ public final class Backlog implements AutoCloseable {
         }
         long needed = roundedUp(pending);
         if (needed < reserved) {
-            budget.shrink(reserved, needed);
+            budget.memory.release(reserved - needed);
             setReserved(needed);
+        }
+    }
+
+    /** Takes the arguments with which the message was offered. */
+    public synchronized void release(long bytes, Object content, long contentBytes) {
+        if (contentBytes < FanoutMemory.SHARED_BYTES_MIN) {
+            release(bytes + contentBytes);
+        } else if (!isClosed) {
+            shared.remove(content);
+            release(bytes + REFERENCE_BYTES);
+            setReserved(reserved);
         }
     }
 
@@ -130,7 +178,12 @@ public final class Backlog implements AutoCloseable {
     }
 
     public synchronized long pendingBytes() {
-        return pending;
+        return pending + shared.bytes();
+    }
+
+    /** Its part of the node's memory. */
+    synchronized long proportionalBytes() {
+        return reserved + shared.proportionalBytes();
     }
 
     /** Whether it has lost messages, and has not been empty since. */
@@ -170,6 +223,11 @@ public final class Backlog implements AutoCloseable {
         return budget.now() - progressNanos;
     }
 
+    /** Only if it is not empty. */
+    long nanosBehind() {
+        return budget.now() - lastEmptyNanos;
+    }
+
     void evict() {
         synchronized (this) {
             isSlow = pending > 0;
@@ -182,6 +240,7 @@ public final class Backlog implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
+        shared.clear();
         release(pending);
         budget.closed(this);
     }

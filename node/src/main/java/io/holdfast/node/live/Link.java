@@ -1,6 +1,7 @@
 package io.holdfast.node.live;
 
 import com.codahale.metrics.Counter;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.InterestChange;
 import io.holdfast.internal.v1.LinkBatch;
 import io.holdfast.subject.Subject;
@@ -42,6 +43,7 @@ final class Link {
 
     private final Wire wire;
     private final long messageBytesMax;
+    private final MemoryShare memory;
     private final Counter dropped;
     private final LongSupplier nanos;
     private final Announcements.Reader interests;
@@ -70,6 +72,7 @@ final class Link {
     // Guarded by this object.
     private final Queue<Sent> inFlight = new ArrayDeque<>();
     private long inFlightBytes;
+    private long countedBytes;
     private long sentMessages;
     private boolean hasSentAllInterests;
     private boolean hasEnded;
@@ -83,9 +86,16 @@ final class Link {
     private record Behind(SubjectFilter filter, int pauseMs) {}
 
     /** It sends nothing before {@link #heartbeat}. */
-    Link(Wire wire, long messageBytesMax, Announcements announcements, Counter dropped, LongSupplier nanos) {
+    Link(
+            Wire wire,
+            long messageBytesMax,
+            Announcements announcements,
+            MemoryShare memory,
+            Counter dropped,
+            LongSupplier nanos) {
         this.wire = wire;
         this.messageBytesMax = messageBytesMax;
+        this.memory = memory;
         this.dropped = dropped;
         this.nanos = nanos;
         progressNanos = nanos.getAsLong();
@@ -215,6 +225,7 @@ final class Link {
             inFlightBytes -= bytes;
             bufferedBytes.addAndGet(-bytes);
         }
+        countMemory(isClosed ? 0 : bufferedBytes.get());
         if (isClosed) {
             end();
             return;
@@ -223,6 +234,16 @@ final class Link {
         if (inFlightBytes < WINDOW_BYTES && !queue.isEmpty()) {
             schedule(); // instead of a loop, so that the thread also reads
         }
+    }
+
+    /** Once for each flush, so that publishers do not touch the budget. */
+    private void countMemory(long bytes) {
+        if (bytes > countedBytes) {
+            memory.take(bytes - countedBytes);
+        } else {
+            memory.release(countedBytes - bytes);
+        }
+        countedBytes = bytes;
     }
 
     private void sendBatch() {

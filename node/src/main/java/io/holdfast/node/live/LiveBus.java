@@ -3,6 +3,8 @@ package io.holdfast.node.live;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.subject.Subject;
@@ -30,16 +32,16 @@ public final class LiveBus {
     private final GroupNames groups = new GroupNames();
 
     /** A bus of one node, until {@link LiveLinks} links it to others. */
-    public LiveBus(LiveLimits limits, MetricRegistry registry) {
-        this(limits, registry, LiveSettings.DEFAULT);
+    public LiveBus(LiveLimits limits, MemoryBudget memory, MetricRegistry registry) {
+        this(limits, memory, registry, LiveSettings.DEFAULT);
     }
 
-    LiveBus(LiveLimits limits, MetricRegistry registry, LiveSettings settings) {
+    LiveBus(LiveLimits limits, MemoryBudget memory, MetricRegistry registry, LiveSettings settings) {
         this.limits = limits;
         LiveMetrics metrics = new LiveMetrics(registry);
-        budget = new BacklogBudget(limits, metrics.droppedSlow, settings.nanos());
+        budget = new BacklogBudget(limits, memory.share(MemoryUse.LIVE), metrics.droppedSlow, settings.nanos());
         announcements = new Announcements(settings.exactInterestsMax());
-        peers = new Peers(announcements, settings, metrics.droppedBetweenNodes);
+        peers = new Peers(announcements, memory.share(MemoryUse.LINKS), settings, metrics.droppedBetweenNodes);
         dispatcher = new Dispatcher(peers, metrics);
         registry.register("holdfast.live.linked.nodes", (Gauge<Long>) peers::linked);
         registry.register("holdfast.live.subscriptions", (Gauge<Integer>) subscriptions::get);

@@ -1,6 +1,7 @@
 package io.holdfast.node.live;
 
 import com.codahale.metrics.Counter;
+import io.holdfast.consensus.memory.MemoryShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,6 +16,7 @@ import java.util.function.LongSupplier;
 final class Peers {
     private final Announcements announcements;
     private final LiveSettings settings;
+    private final MemoryShare memory;
     private final Counter dropped;
     private final LongSupplier nanos;
     private final List<Peer> all = new CopyOnWriteArrayList<>();
@@ -25,9 +27,10 @@ final class Peers {
 
     private record Waiter(long change, CompletableFuture<Void> future) {}
 
-    Peers(Announcements announcements, LiveSettings settings, Counter dropped) {
+    Peers(Announcements announcements, MemoryShare memory, LiveSettings settings, Counter dropped) {
         this.announcements = announcements;
         this.settings = settings;
+        this.memory = memory;
         this.dropped = dropped;
         this.nanos = settings.nanos();
     }
@@ -44,7 +47,7 @@ final class Peers {
     }
 
     Link newLink(Wire wire, long messageBytesMax) {
-        return new Link(wire, messageBytesMax, announcements, dropped, nanos);
+        return new Link(wire, messageBytesMax, announcements, memory, dropped, nanos);
     }
 
     long linked() {

@@ -46,7 +46,8 @@ final class LiveMessages {
                 if (ignores(message)) {
                     return false;
                 }
-                if (backlog.offer(bytes(message))) {
+                if (backlog.offer(
+                        ownBytes(message), message.record(), message.record().sizeInBytes())) {
                     waiting.add(message);
                 }
                 if (isSendDue.compareAndSet(false, true)) {
@@ -77,10 +78,12 @@ final class LiveMessages {
         return false;
     }
 
-    private static long bytes(LiveMessage message) {
-        return OBJECT_BYTES
-                + message.record().sizeInBytes()
-                + message.subject().toString().length();
+    private static long ownBytes(LiveMessage message) {
+        return OBJECT_BYTES + message.subject().toString().length();
+    }
+
+    private void release(LiveMessage message) {
+        backlog.release(ownBytes(message), message.record(), message.record().sizeInBytes());
     }
 
     /** Sends messages from now on. */
@@ -95,18 +98,18 @@ final class LiveMessages {
             return;
         }
         isSendDue.set(false);
-        long bytes = 0;
+        boolean hasMessages = false;
         while (!responses.isFull() && !waiting.isEmpty()) {
             LiveMessage message = waiting.remove();
-            bytes += bytes(message);
+            release(message);
+            hasMessages = true;
             responses.add(SubjectMessage.newBuilder()
                     .setRecord(RecordConversion.toApi(message.record(), message.subject(), message.replyTo())));
         }
         long dropped = backlog.takeDropped();
-        if (bytes > 0 || dropped > 0) {
+        if (hasMessages || dropped > 0) {
             responses.next().setDropped(dropped);
             responses.sendAsItIs();
-            backlog.release(bytes);
         }
         if (!waiting.isEmpty() && isSendDue.compareAndSet(false, true)) {
             inOrder.execute(this::send);
@@ -116,7 +119,7 @@ final class LiveMessages {
     private void discard() {
         for (LiveMessage message = waiting.poll(); message != null; message = waiting.poll()) {
             backlog.countDropped(1);
-            backlog.release(bytes(message));
+            release(message);
         }
     }
 

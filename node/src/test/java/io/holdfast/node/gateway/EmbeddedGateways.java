@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
@@ -92,7 +93,7 @@ public final class EmbeddedGateways {
                 Runnable::run,
                 timer,
                 TestMemory.ofDefaultNode());
-        router = LiveRouter.of(node, new LiveBus(config.live(), registry), guard.rates());
+        router = LiveRouter.of(node, new LiveBus(config.live(), TestMemory.ofDefaultNode(), registry), guard.rates());
         return new GatewayContext(node, new GatewayOperations(guard), null, router, null, null, null);
     }
 
@@ -137,6 +138,7 @@ public final class EmbeddedGateways {
                 logins,
                 new ArrivalMemory(memory, Timer.of(timer)),
                 router::openBacklog,
+                new SocketMemory(MemoryShare.of(512 << 20), System::nanoTime),
                 Runnable::run);
         channel.pipeline().fireChannelActive();
         return connection;

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -158,5 +159,13 @@ class WebSocketFramesTest {
 
         assertThat(answers()).containsExactly("Close 1002");
         assertThat(server.isActive()).isFalse();
+    }
+
+    @Test
+    void shouldNotInterruptALargeMessageWithAPongOrTheClose() {
+        connection.output().delivery(new byte[5], List.of(ByteString.copyFrom(new byte[900_000])));
+        server.writeInbound(encoded(new PingWebSocketFrame(), new CloseWebSocketFrame()));
+
+        assertThat(answers()).containsExactly("Text 900005", "Pong 0", "Close 1000");
     }
 }

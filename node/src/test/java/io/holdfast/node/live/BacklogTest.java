@@ -3,6 +3,10 @@ package io.holdfast.node.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.Counter;
+import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.node.TestMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +19,8 @@ class BacklogTest {
 
     private final Counter dropped = new Counter();
     private long nanos;
-    private final BacklogBudget budget = new BacklogBudget(FakeCluster.LIMITS, dropped, () -> nanos);
+    private final BacklogBudget budget =
+            new BacklogBudget(FakeCluster.LIMITS, MemoryShare.of(128 * MIB), dropped, () -> nanos);
 
     private Backlog open() {
         return budget.open(() -> {});
@@ -171,5 +176,61 @@ class BacklogTest {
 
         assertThat(all).allMatch(backlog -> backlog.takePauseMs() > 0);
         assertThat(dropped.getCount()).isZero();
+    }
+
+    @Test
+    void shouldCountContentOnceUntilItsLastHolderHasReleasedIt() {
+        Object content = new Object();
+        List<Backlog> all = IntStream.range(0, 1_000).mapToObj(i -> open()).toList();
+
+        assertThat(all.stream().filter(backlog -> backlog.offer(10, content, MIB)))
+                .hasSize(1_000);
+        all.get(0).offer(10, content, MIB);
+        assertThat(budget.usedBytes()).isLessThan(4L * MIB);
+
+        all.subList(1, 500).forEach(Backlog::close);
+        all.forEach(backlog -> backlog.release(10, content, MIB));
+        assertThat(budget.usedBytes()).isGreaterThan(MIB);
+        all.get(0).release(10, content, MIB);
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void shouldServeAFastSubscriberBesideManyThatEachReadALargeMessageSlowly() {
+        List<Backlog> slow = new ArrayList<>();
+        Backlog fast = open();
+
+        for (int i = 0; i < 1_000; i++) {
+            int number = i;
+            slow.add(budget.open(() -> slow.get(number).close()));
+            slow.get(i).offer(0, new Object(), MIB);
+            nanos += TimeUnit.MILLISECONDS.toNanos(5);
+            slow.forEach(backlog -> backlog.release(0));
+
+            assertThat(fast.offer(MIB)).isTrue();
+            fast.release(MIB);
+        }
+    }
+
+    @Test
+    void shouldServeAFastSubscriberBesideTenThousandThatStopTogether() {
+        List<Backlog> stuck = IntStream.range(0, 10_000).mapToObj(i -> open()).toList();
+
+        IntStream.range(0, 20).forEach(i -> stuck.forEach(backlog -> backlog.offer(KIB)));
+
+        assertThat(open().offer(MIB)).isTrue();
+    }
+
+    @Test
+    void shouldKeepItsReserveWhenOtherSharesTakeTheRestOfTheBudget() {
+        MemoryBudget root = TestMemory.ofDefaultNode();
+        BacklogBudget live = new BacklogBudget(FakeCluster.LIMITS, root.share(MemoryUse.LIVE), dropped, () -> nanos);
+        Backlog behind = live.open(() -> {});
+        behind.offer(40 * MIB);
+
+        root.share(MemoryUse.STATE).take(root.share(MemoryUse.STATE).available());
+
+        assertThat(behind.offer(MIB)).isFalse();
+        assertThat(live.open(() -> {}).offer(MIB)).isTrue();
     }
 }

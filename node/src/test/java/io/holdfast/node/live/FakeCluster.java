@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.internal.v1.LinkBatch;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,6 +37,7 @@ final class FakeCluster {
             registries.add(new MetricRegistry());
             buses.add(new LiveBus(
                     LIMITS,
+                    TestMemory.ofDefaultNode(),
                     registries.get(node),
                     new LiveSettings(exactInterestsMax, Duration.ofHours(1), () -> nanos)));
             for (int other = 0; other < node; other++) {

@@ -11,6 +11,7 @@ import io.grpc.stub.StreamObserver;
 import io.holdfast.internal.v1.LinkRequest;
 import io.holdfast.internal.v1.LinkResponse;
 import io.holdfast.internal.v1.LiveServiceGrpc;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.peer.NodeChannels;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -67,6 +68,7 @@ class LinkDialerTest {
     private static LiveBus bus() {
         return new LiveBus(
                 FakeCluster.LIMITS,
+                TestMemory.ofDefaultNode(),
                 new MetricRegistry(),
                 new LiveSettings(50_000, Duration.ofHours(1), System::nanoTime));
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.subject.Subject;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The bus of a single node. */
 class LiveBusTest {
-    private final LiveBus bus = new LiveBus(FakeCluster.LIMITS, new MetricRegistry());
+    private final LiveBus bus = new LiveBus(FakeCluster.LIMITS, TestMemory.ofDefaultNode(), new MetricRegistry());
 
     @Test
     void shouldFindNewFiltersForASubjectThatWasPublishedBefore() {
@@ -48,7 +49,7 @@ class LiveBusTest {
     @Test
     void shouldServeOtherSubscribersAndCountTheLossWhenAReceiverFails() {
         MetricRegistry registry = new MetricRegistry();
-        LiveBus counted = new LiveBus(FakeCluster.LIMITS, registry);
+        LiveBus counted = new LiveBus(FakeCluster.LIMITS, TestMemory.ofDefaultNode(), registry);
         LiveReceiver broken = new LiveReceiver() {
             @Override
             public boolean receive(LiveMessage message, Object sender) {
@@ -141,7 +142,8 @@ class LiveBusTest {
 
     @Test
     void shouldLimitSubscriptions() {
-        LiveBus small = new LiveBus(new LiveLimits(1, 1 << 20, 1 << 20), new MetricRegistry());
+        LiveBus small =
+                new LiveBus(new LiveLimits(1, 1 << 20, 1 << 20), TestMemory.ofDefaultNode(), new MetricRegistry());
         Inbox first = new Inbox(small, "a");
 
         assertThatThrownBy(() -> new Inbox(small, "b")).hasMessageContaining("live.subscriptions");

@@ -87,7 +87,7 @@ final class RouterScene {
         ScheduledExecutorService never = new EmbeddedChannel().eventLoop();
         AccessControl access =
                 new AccessControl(state, isSecured, (context, call, needs, refusal) -> audited.add(call));
-        bus = new LiveBus(config.live(), metrics);
+        bus = new LiveBus(config.live(), TestMemory.ofDefaultNode(), metrics);
         router = new Router(
                 new NodeContext(
                         config,

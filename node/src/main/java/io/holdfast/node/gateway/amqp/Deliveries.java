@@ -30,7 +30,7 @@ final class Deliveries {
         for (HeldMessage held : messages) {
             Message message = held.message();
             out.method(number, AmqpMethod.BASIC_DELIVER).shortText(consumerTag);
-            peer.outbox().withContent(number, envelope(out, held, message), message);
+            peer.outbox().addDelivery(number, envelope(out, held, message), message);
             keep(held, noAck);
             if (out.size() >= PIECE_BYTES) {
                 peer.outbox().deliver(out);

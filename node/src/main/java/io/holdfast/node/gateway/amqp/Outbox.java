@@ -42,10 +42,28 @@ final class Outbox {
         }
     }
 
-    /** Ends the method, and adds the message. The protocol cannot divide a header, so that frame may exceed the limit, as in RabbitMQ. */
-    FrameWriter withContent(int channel, FrameWriter begunMethod, Message message) {
-        FrameWriter out = begunMethod.end().frame(Frames.HEADER, channel);
-        ContentHeader.write(out, message).end();
+    /** Ends the method, and adds the message. With a large body, it sends all frames as deliveries, and clears the writer. */
+    void addDelivery(int channel, FrameWriter begunMethod, Message message) {
+        if (message.body().size() < OutgoingBytes.SHARED_BYTES_MIN) {
+            withContent(channel, begunMethod, message);
+            return;
+        }
+        if (!hasClosed) {
+            output.delivery(
+                    withHeader(channel, begunMethod, message).toBytes(),
+                    new BodyFrames(channel, message.body(), frameBytesMax));
+        }
+        begunMethod.clear();
+    }
+
+    /** The protocol cannot divide a header, so that frame may exceed the limit, as in RabbitMQ. */
+    private static FrameWriter withHeader(int channel, FrameWriter begunMethod, Message message) {
+        return ContentHeader.write(begunMethod.end().frame(Frames.HEADER, channel), message)
+                .end();
+    }
+
+    private FrameWriter withContent(int channel, FrameWriter begunMethod, Message message) {
+        FrameWriter out = withHeader(channel, begunMethod, message);
         int size = message.body().size();
         int step = frameBytesMax - Frames.OVERHEAD;
         out.expect(size + (size / step + 1) * Frames.OVERHEAD);

@@ -153,6 +153,16 @@ final class Codec {
         return of(version).write(message);
     }
 
+    /** The same bytes as the start of a packet that has so many more. */
+    static byte[] lengthened(byte[] packet, int moreBytes) {
+        int from = fixedHeaderBytes(Unpooled.wrappedBuffer(packet));
+        ByteBuf start = HEAP.heapBuffer(packet.length + LENGTH_BYTES_MAX).writeByte(packet[0]);
+        for (int length = packet.length - from + moreBytes; length > 0; length >>= 7) {
+            start.writeByte(length < MORE_LENGTH ? length : length | MORE_LENGTH);
+        }
+        return ByteBufUtil.getBytes(start.writeBytes(packet, from, packet.length - from));
+    }
+
     private byte[] write(MqttMessage message) {
         channel.pipeline().write(message, channel.voidPromise());
         channel.checkException();

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.mqtt;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OutgoingBytes;
@@ -47,10 +48,11 @@ final class Outbound implements SessionListener {
     @Override
     public boolean deliverLive(Delivery delivery) {
         byte[] packet = PublishPackets.of(delivery, replies.isV5());
-        if (packet.length > replies.packetBytesMax()) {
+        byte[] payload = PublishPackets.sharedPayload(delivery);
+        if (packet.length + payload.length > replies.packetBytesMax()) {
             return false;
         }
-        if (output.message(packet, EMPTY, EMPTY)) {
+        if (payload.length == 0 ? output.message(EMPTY, EMPTY, packet) : output.message(packet, EMPTY, payload)) {
             metrics.messagesOut().inc();
             return true;
         }
@@ -60,10 +62,15 @@ final class Outbound implements SessionListener {
     @Override
     public boolean deliver(Delivery delivery) {
         byte[] packet = PublishPackets.of(delivery, replies.isV5());
-        if (packet.length > replies.packetBytesMax()) {
+        byte[] payload = PublishPackets.sharedPayload(delivery);
+        if (packet.length + payload.length > replies.packetBytesMax()) {
             return false;
         }
-        output.delivery(packet, packet.length);
+        if (payload.length == 0) {
+            output.delivery(packet, packet.length);
+        } else {
+            output.delivery(packet, List.of(UnsafeByteOperations.unsafeWrap(payload)));
+        }
         metrics.messagesOut().inc();
         return true;
     }

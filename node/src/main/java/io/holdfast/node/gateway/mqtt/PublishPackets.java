@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.mqtt;
 
+import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.session.client.Delivery;
 import io.holdfast.node.session.client.PublishProperties;
@@ -33,7 +34,13 @@ final class PublishPackets {
 
     private PublishPackets() {}
 
-    /** The bytes are valid until the thread calls again. */
+    /** The payload if it is large, and otherwise no bytes. All subscribers get the same array. */
+    static byte[] sharedPayload(Delivery delivery) {
+        byte[] payload = delivery.message().record().value();
+        return payload == null || payload.length < OutgoingBytes.SHARED_BYTES_MIN ? EMPTY : payload;
+    }
+
+    /** The packet without its {@link #sharedPayload}. Above QoS 0, the bytes are valid only until the thread calls again. */
     static byte[] of(Delivery delivery, boolean isV5) {
         return OF_THREAD.get().packet(delivery, isV5);
     }
@@ -49,7 +56,7 @@ final class PublishPackets {
         MqttProperties properties = wantsV5 ? properties(delivery) : MqttProperties.NO_PROPERTIES;
         byte[] encoded = encode(delivery, properties, wantsV5 ? MqttVersion.MQTT_5 : MqttVersion.MQTT_3_1_1);
         // What is left of an expiry changes with the time.
-        if (encoded.length <= KEPT_BYTES_MAX
+        if (encoded.length + sharedPayload(delivery).length <= KEPT_BYTES_MAX
                 && properties.getProperty(MqttProperties.PUBLICATION_EXPIRY_INTERVAL) == null) {
             ByteBuf bytes = Unpooled.wrappedBuffer(encoded);
             int name = Codec.fixedHeaderBytes(bytes);
@@ -74,13 +81,15 @@ final class PublishPackets {
         LiveMessage message = delivery.message();
         byte[] payload = message.record().value();
         MqttQoS qos = MqttQoS.valueOf(delivery.qos().level());
-        return Codec.encode(
+        int sharedBytes = sharedPayload(delivery).length;
+        byte[] packet = Codec.encode(
                 new MqttPublishMessage(
                         new MqttFixedHeader(MqttMessageType.PUBLISH, delivery.isRepeated(), qos, delivery.retain(), 0),
                         new MqttPublishVariableHeader(
                                 SubjectPaths.path(message.subject()), delivery.packetId(), properties),
-                        Unpooled.wrappedBuffer(payload == null ? EMPTY : payload)),
+                        Unpooled.wrappedBuffer(payload == null || sharedBytes > 0 ? EMPTY : payload)),
                 version);
+        return sharedBytes == 0 ? packet : Codec.lengthened(packet, sharedBytes);
     }
 
     private static MqttProperties properties(Delivery delivery) {

@@ -7,6 +7,8 @@ import io.holdfast.node.gateway.nats.ClientOptions.HeaderSupport;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.subject.Subject;
 import java.lang.ref.WeakReference;
+import java.util.EnumMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +22,11 @@ import org.jspecify.annotations.Nullable;
 record MessageFrame(byte[] head, byte[] tail) {
     private static final byte[] EMPTY = {};
     private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(US_ASCII);
-    /** Each thread keeps its last frame. It keeps a larger one only until the garbage collector takes it. */
+    /** Each thread keeps its last frame for each kind of client. It keeps a larger one only until the garbage collector takes it. */
     private static final int KEPT_BYTES_MAX = 64 << 10;
 
-    private static final ThreadLocal<Last> LAST = ThreadLocal.withInitial(Last::new);
+    private static final ThreadLocal<Map<HeaderSupport, Last>> LAST =
+            ThreadLocal.withInitial(() -> new EnumMap<>(HeaderSupport.class));
 
     /** One thread gives a message to all its subscribers, one after the other. The next message often has the same subject. */
     private static final class Last {
@@ -33,28 +36,21 @@ record MessageFrame(byte[] head, byte[] tail) {
         @Nullable
         MessageFrame frame;
 
-        HeaderSupport support = HeaderSupport.NONE;
-
         @Nullable
         Large large;
     }
 
-    private record Large(WeakReference<LiveMessage> message, WeakReference<MessageFrame> frame, HeaderSupport support) {
-        @Nullable
-        MessageFrame frameOf(LiveMessage other, HeaderSupport otherSupport) {
-            MessageFrame known = message.refersTo(other) ? frame.get() : null;
-            return known != null && (support == otherSupport || isPlain(other, known)) ? known : null;
-        }
-    }
+    private record Large(WeakReference<LiveMessage> message, WeakReference<MessageFrame> frame) {}
 
     static MessageFrame of(LiveMessage message, HeaderSupport support) {
-        Last last = LAST.get();
+        HeaderSupport needed = NatsHeaders.isAbsent(message.record().headers()) ? HeaderSupport.NONE : support;
+        Last last = LAST.get().computeIfAbsent(needed, first -> new Last());
         LiveMessage before = last.message;
         MessageFrame known = last.frame;
-        if (before == message && known != null && (last.support == support || isPlain(message, known))) {
+        if (before == message && known != null) {
             return known;
         }
-        MessageFrame large = last.large == null ? null : last.large.frameOf(message, support);
+        MessageFrame large = last.large != null && last.large.message.refersTo(message) ? last.large.frame.get() : null;
         if (large != null) {
             return large;
         }
@@ -70,15 +66,10 @@ record MessageFrame(byte[] head, byte[] tail) {
         if (frame.tail.length <= KEPT_BYTES_MAX) {
             last.message = message;
             last.frame = frame;
-            last.support = support;
         } else {
-            last.large = new Large(new WeakReference<>(message), new WeakReference<>(frame), support);
+            last.large = new Large(new WeakReference<>(message), new WeakReference<>(frame));
         }
         return frame;
-    }
-
-    private static boolean isPlain(LiveMessage message, MessageFrame frame) {
-        return !frame.hasHeaders() && message.record().headers().isEmpty();
     }
 
     private boolean hasHeaders() {

@@ -145,6 +145,11 @@ final class NatsHeaders {
         return block.append(CRLF).toString().getBytes(ISO_8859_1);
     }
 
+    /** Whether no client gets a block for them. */
+    static boolean isAbsent(List<RecordHeader> headers) {
+        return !(headers instanceof Received) && headers.isEmpty();
+    }
+
     private static @Nullable String statusOf(RecordHeader header) {
         byte[] value = header.value();
         if (value == null || !header.name().equals(STATUS)) {

@@ -3,10 +3,15 @@ package io.holdfast.node.gateway.stomp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.node.gateway.OutgoingBytes;
 import java.util.Arrays;
+import java.util.List;
 
 /** Writes one frame for a client. No name and no value can end its line or the frame, even in a version that has no escapes. */
 final class FrameWriter {
+    /** A line feed follows the frame, as in RabbitMQ and ActiveMQ. Some clients wait for it. */
+    private static final ByteString END = ByteString.copyFromUtf8("\0\n");
+
     private final StompVersion version;
     private byte[] bytes = new byte[256];
     private int size;
@@ -51,17 +56,30 @@ final class FrameWriter {
         return end(ByteString.EMPTY);
     }
 
-    /** A line feed follows the frame, as in RabbitMQ and ActiveMQ. Some clients wait for it. */
     byte[] end(ByteString body) {
+        endHeaders(body);
+        byte[] frame = Arrays.copyOf(bytes, size + body.size() + END.size());
+        body.copyTo(frame, size);
+        END.copyTo(frame, size + body.size());
+        return frame;
+    }
+
+    /** Ends the frame, and sends it as a delivery. */
+    void deliver(ByteString body, OutgoingBytes output) {
+        if (body.size() < OutgoingBytes.SHARED_BYTES_MIN) {
+            byte[] frame = end(body);
+            output.delivery(frame, frame.length);
+        } else {
+            endHeaders(body);
+            output.delivery(Arrays.copyOf(bytes, size), List.of(body, END));
+        }
+    }
+
+    private void endHeaders(ByteString body) {
         if (!body.isEmpty()) {
             header("content-length", Integer.toString(body.size()));
         }
         add('\n');
-        byte[] frame = Arrays.copyOf(bytes, size + body.size() + 2);
-        body.copyTo(frame, size);
-        frame[frame.length - 2] = 0;
-        frame[frame.length - 1] = '\n';
-        return frame;
     }
 
     private void add(String ascii) {

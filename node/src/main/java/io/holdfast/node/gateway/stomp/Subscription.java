@@ -68,8 +68,7 @@ final class Subscription implements MessageReceiver {
         }
         OutgoingBytes output = peer.connection().output();
         for (HeldMessage held : messages) {
-            byte[] frame = frame(held);
-            output.delivery(frame, frame.length);
+            send(held, output);
             if (asked.mode() == AckMode.AUTO) {
                 held.settle(output.hasEnded() ? Verdict.RELEASE : Verdict.ACCEPT);
             }
@@ -78,7 +77,7 @@ final class Subscription implements MessageReceiver {
         output.whenRoom().thenRun(() -> done.complete(null));
     }
 
-    private byte[] frame(HeldMessage held) {
+    private void send(HeldMessage held, OutgoingBytes output) {
         Message message = held.message();
         held.passedOn();
         StompVersion version = peer.answers().version();
@@ -97,7 +96,7 @@ final class Subscription implements MessageReceiver {
             frame.header("ack", id);
         }
         MessageHeaders.write(message, frame);
-        return frame.end(message.body());
+        frame.deliver(message.body(), output);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.session.client.Delivery;
 import io.holdfast.node.session.client.SessionListener;
+import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -64,8 +65,8 @@ final class LiveOrder {
             return delivery.message().subject();
         }
 
-        long bytes() {
-            return MESSAGE_BYTES + delivery.message().record().sizeInBytes();
+        LogRecord record() {
+            return delivery.message().record();
         }
     }
 
@@ -129,7 +130,7 @@ final class LiveOrder {
         if (held.isEmpty() && isDue(one, place -> false)) {
             return listener.deliverLive(delivery);
         }
-        if (listener.backlog().offer(one.bytes())) {
+        if (listener.backlog().offer(MESSAGE_BYTES, one.record(), one.record().sizeInBytes())) {
             isEmpty = false;
             held.add(one);
             heldBySubject
@@ -210,7 +211,7 @@ final class LiveOrder {
         if (line.isEmpty()) {
             heldBySubject.remove(first.subject());
         }
-        listener.backlog().release(first.bytes());
+        listener.backlog().release(MESSAGE_BYTES, first.record(), first.record().sizeInBytes());
         listener.deliverLive(first.delivery);
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Bytes;
 import io.holdfast.node.gateway.mqtt.SentProperties.Place;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.session.client.Delivery;
@@ -79,7 +80,9 @@ public final class CodecFuzzer {
         for (MqttVersion version : List.of(MqttVersion.MQTT_3_1_1, MqttVersion.MQTT_5)) {
             for (int packetId : new int[] {1, 65_000}) { // the second one reuses the bytes of the first
                 Delivery delivery = new Delivery(message, Qos.AT_LEAST_ONCE, packetId, false, false, List.of());
-                byte[] packet = PublishPackets.of(delivery, version == MqttVersion.MQTT_5);
+                byte[] packet = Bytes.concat(
+                        PublishPackets.of(delivery, version == MqttVersion.MQTT_5),
+                        PublishPackets.sharedPayload(delivery));
                 assertThat((Object) decode(packet, version)).isInstanceOfSatisfying(MqttPublishMessage.class, got -> {
                     assertThat(got.variableHeader().topicName()).isEqualTo(name);
                     assertThat(got.variableHeader().packetId()).isEqualTo(packetId);

@@ -1,6 +1,7 @@
 package io.holdfast.node.session.delivery;
 
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveBus;
@@ -28,8 +29,9 @@ final class FakeConnection implements SessionListener {
     final List<String> sent = new ArrayList<>();
 
     final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final Backlog backlog =
-            new LiveBus(new LiveLimits(1, 1 << 20, 8 << 20), new MetricRegistry()).openBacklog(() -> {});
+    private final Backlog backlog = new LiveBus(
+                    new LiveLimits(1, 1 << 20, 8 << 20), TestMemory.ofDefaultNode(), new MetricRegistry())
+            .openBacklog(() -> {});
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
     int valueBytesMax = Integer.MAX_VALUE;
 
