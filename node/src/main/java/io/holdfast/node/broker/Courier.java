@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the copies of one publisher's messages to their destinations. Each destination gets them in the order of the calls. Any thread. */
 final class Courier {
-    /** How long the copies of a message wait for memory of the node. */
+    /** How long the copies of a message wait for memory of the node, while none of them gets any. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** A filling temporary queue, or one that dead-letters the copy, answers late. This limit slows publishers that do not wait for answers. */
@@ -117,6 +117,7 @@ final class Courier {
             for (; next < copies.size(); next++) {
                 try {
                     begin(copies.get(next));
+                    untilNanos = null;
                 } catch (Refusal refusal) {
                     if (refusal.reason() == ErrorReason.ERROR_REASON_OVERLOADED && waits()) {
                         timer.schedule(this::proceed, RETRY_NANOS);

@@ -1,12 +1,15 @@
 package io.holdfast.node.exchange;
 
+import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.TemporaryPlace;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +19,14 @@ final class QueueHosts {
     /** Stands for the connection of a call of the API. It owns no queue, but it can see, purge and delete those of others. */
     static final long OPERATOR = 0;
 
+    /** Only failed declarations stay for more than a moment. */
+    private static final int DECLARERS_MAX = 10_000;
+
     private final ClusterState state;
+    private final Map<List<String>, String> declarers = CacheBuilder.newBuilder()
+            .maximumSize(DECLARERS_MAX)
+            .<List<String>, String>build()
+            .asMap();
     private final AtomicLong connections = new AtomicLong();
     private final Set<Long> open = ConcurrentHashMap.newKeySet();
 
@@ -41,6 +51,14 @@ final class QueueHosts {
                 .setProcess(state.processes().own())
                 .setConnection(owner)
                 .build();
+    }
+
+    void noteDeclarer(QueueDeclaration queue, String user) {
+        declarers.put(List.of(queue.getNamespace(), queue.getName()), user);
+    }
+
+    String takeDeclarer(QueueDeclaration queue) {
+        return Objects.requireNonNullElse(declarers.remove(List.of(queue.getNamespace(), queue.getName())), "");
     }
 
     /** Whether it is certain that only the rows are left of the queues at this place. */

@@ -115,6 +115,7 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
     /** Temporary queues come and go like subscriptions, and would flood the audit log. */
     private CreateQueueCommand temporary() {
         node.access().checkQuietly(context, CALL, needs());
+        hosts.noteDeclarer(declaration, context.principal().name());
         return CreateQueueCommand.newBuilder()
                 .setQueue(DeclaredQueue.newBuilder()
                         .setDeclaration(declaration)

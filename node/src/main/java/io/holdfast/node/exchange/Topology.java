@@ -104,6 +104,11 @@ public final class Topology implements AutoCloseable {
         return queue != null ? delete(queue) : CompletableFuture.completedFuture(null);
     }
 
+    /** The user who has just declared a temporary queue on this node. Further calls return an empty name. */
+    public String takeDeclarer(DeclaredQueue queue) {
+        return hosts.takeDeclarer(queue.getDeclaration());
+    }
+
     QueueHosts hosts() {
         return hosts;
     }

@@ -46,7 +46,7 @@ final class DeadLetters {
     void add(Entry entry, Cause cause) {
         String exchange = settings.deadLetterExchange();
         if (exchange == null) {
-            memory.giveBack(entry.bytes);
+            memory.giveBack(entry);
         } else {
             waiting.add(new Letter(entry, cause, exchange));
         }
@@ -77,7 +77,7 @@ final class DeadLetters {
             if (result == Result.UNFIT) {
                 node.metrics().lostDeadLetters.inc();
             }
-            memory.giveBack(letter.entry.bytes);
+            memory.giveBack(letter.entry);
             inFlight.decrementAndGet();
             inFlightBytes.addAndGet(-letter.entry.bytes);
             send();

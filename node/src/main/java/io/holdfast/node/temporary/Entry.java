@@ -1,6 +1,7 @@
 package io.holdfast.node.temporary;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.node.live.FanoutMemory;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.v1.TypedValue;
@@ -11,15 +12,17 @@ final class Entry {
     static final long NEVER = Long.MAX_VALUE;
 
     /** About the heap of a message without content, in the sorted sets of its queue. */
-    private static final int MESSAGE_BYTES = 400;
+    static final int MESSAGE_BYTES = 400;
     /** The same for a property, a header, or a value in a header. */
     private static final int VALUE_BYTES = 100;
 
     private static final MessageProperty[] PROPERTIES = MessageProperty.values();
 
     final Message message;
-    /** What it counts for in the memory. */
+    /** What it counts for in the memory of its queue. */
     final long bytes;
+    /** Large entries with the same object here count their content once in the memory of the node. */
+    final Object content;
 
     final int priority;
     /** Its place among the messages of the same priority, or of the same time. */
@@ -32,10 +35,23 @@ final class Entry {
 
     int deliveries;
 
-    Entry(Message message, int priority) {
+    Entry(Message message, int priority, boolean mayShare) {
         this.message = message;
         this.priority = priority;
         bytes = bytesOf(message);
+        content = mayShare ? message : this;
+    }
+
+    boolean isLarge() {
+        return isLarge(bytes);
+    }
+
+    static boolean isLarge(long bytes) {
+        return bytes - MESSAGE_BYTES >= FanoutMemory.SHARED_BYTES_MIN;
+    }
+
+    long contentBytes() {
+        return bytes - MESSAGE_BYTES;
     }
 
     /** What it counts for in the queue's own limit of bytes. */
@@ -43,7 +59,7 @@ final class Entry {
         return message.body().size();
     }
 
-    private static long bytesOf(Message message) {
+    static long bytesOf(Message message) {
         long bytes = MESSAGE_BYTES + message.body().size() + bytesOf(message.headers());
         for (MessageProperty property : PROPERTIES) {
             ByteString value = message.properties().bytes(property);

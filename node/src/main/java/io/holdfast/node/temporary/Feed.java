@@ -52,7 +52,7 @@ final class Feed implements QueueConsumer, Subscription.Sink {
     private CompletableFuture<?> receiverReady = DONE;
     private boolean isStopped;
 
-    private record Offer(int round, HeldMessage message) {}
+    private record Offer(int round, OfferedMessage message) {}
 
     private Feed(ConsumerTerms terms, MessageReceiver receiver) {
         this.receiver = receiver;
@@ -77,7 +77,7 @@ final class Feed implements QueueConsumer, Subscription.Sink {
     }
 
     @Override
-    public void offer(int offerRound, HeldMessage message) {
+    public void offer(int offerRound, OfferedMessage message) {
         offers.add(new Offer(offerRound, message));
     }
 
@@ -111,7 +111,7 @@ final class Feed implements QueueConsumer, Subscription.Sink {
             forget(takeOffers());
         } else if (receiverReady.isDone()) {
             boolean isServed = advanceServed.isDone(); // before the offers are read, so that none of them is missed
-            List<HeldMessage> offered = takeOffers();
+            List<OfferedMessage> offered = takeOffers();
             if (!offered.isEmpty()) {
                 pass(queue, offered);
             } else if (isServed) {
@@ -131,8 +131,8 @@ final class Feed implements QueueConsumer, Subscription.Sink {
         left.thenRun(() -> over.complete(null));
     }
 
-    private List<HeldMessage> takeOffers() {
-        List<HeldMessage> offered = new ArrayList<>();
+    private List<OfferedMessage> takeOffers() {
+        List<OfferedMessage> offered = new ArrayList<>();
         for (Offer offer = offers.poll(); offer != null; offer = offers.poll()) {
             if (offer.round == round) {
                 offered.add(offer.message);
@@ -144,11 +144,11 @@ final class Feed implements QueueConsumer, Subscription.Sink {
     }
 
     /** The queue has taken them back. A link keeps their numbers until they are settled. */
-    private static void forget(List<HeldMessage> takenBack) {
+    private static void forget(List<OfferedMessage> takenBack) {
         takenBack.forEach(message -> message.settle(Verdict.RELEASE));
     }
 
-    private void pass(Subscription queue, List<HeldMessage> offered) {
+    private void pass(Subscription queue, List<OfferedMessage> offered) {
         int paid = Math.min(advance, offered.size());
         advance -= paid;
         paid += credits.take(offered.size() - paid);
@@ -167,12 +167,17 @@ final class Feed implements QueueConsumer, Subscription.Sink {
         }
     }
 
-    private void receive(List<HeldMessage> messages) {
+    private void receive(List<OfferedMessage> messages) {
         List<HeldMessage> paid = new ArrayList<>(messages.size());
-        messages.forEach(message -> paid.add(new Paid(message)));
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        for (OfferedMessage message : messages) {
+            message.countUntil(sent);
+            paid.add(new Paid(message));
+        }
         try {
-            receiverReady = wakeAfter(receiver.receive(paid));
+            receiverReady = wakeAfter(receiver.receive(paid).whenComplete((room, failure) -> sent.complete(null)));
         } catch (RuntimeException e) {
+            sent.complete(null);
             ended(Errors.refusal(e));
             paid.forEach(message -> message.settle(Verdict.RELEASE));
         }

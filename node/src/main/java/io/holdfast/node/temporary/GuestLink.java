@@ -1,11 +1,12 @@
 package io.holdfast.node.temporary;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TemporaryCall;
 import io.holdfast.internal.v1.TemporaryEvent;
 import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
-import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.live.FanoutMemory;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,11 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
     private final int node;
     private final Wire<UseRequest> wire;
     private final LongSupplier metadataIndex;
+    private final MemoryShare memory;
+    /** Its lock comes before that of this object. */
+    private final SentMessages sent;
+
+    private final ReceivedMessages received = new ReceivedMessages();
     /** Only for writes. */
     private long writtenBytes;
 
@@ -49,18 +56,45 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
     private long lastId;
     private long sentBytes;
     private long receivedBytes;
+    /** The heap of the calls that have not taken effect, and of the messages that consumers hold. */
+    private long countedBytes;
+
     private boolean isOver;
     private volatile @Nullable CompletableFuture<Void> caughtUp;
 
-    GuestLink(int node, Wire<UseRequest> wire, LongSupplier metadataIndex, Executor executor) {
+    GuestLink(
+            int node,
+            Wire<UseRequest> wire,
+            LongSupplier metadataIndex,
+            BooleanSupplier mayShare,
+            MemoryShare memory,
+            Executor executor) {
         super(executor);
         this.node = node;
         this.wire = wire;
+        this.memory = memory;
         this.metadataIndex = metadataIndex;
+        sent = new SentMessages(
+                mayShare, shared -> tell(TemporaryCall.newBuilder().setShared(shared)));
     }
 
     synchronized long newId() {
         return ++lastId;
+    }
+
+    /** Like {@link #ask}, and also fails if the buffer is full. */
+    CompletableFuture<TemporaryEvent> add(TemporaryCall.Builder call, Message message, Duration delay) {
+        if (isFull()) {
+            return CompletableFuture.failedFuture(unavailable());
+        }
+        SentMessages.Use use = sent.use(message);
+        Runnable endUse = use.end();
+        call.setAdd(TemporaryCall.Add.newBuilder().setMessage(use.message()).setDelayMs(Math.max(0, delay.toMillis())));
+        return ask(call).whenComplete((answer, failure) -> endUse.run());
+    }
+
+    private synchronized boolean isFull() {
+        return sentBytes - receivedBytes > BUFFER_BYTES;
     }
 
     /** Fails with the refusal of the other node, or if the link ends. */
@@ -74,7 +108,7 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
         long bytes = bytesOf(built);
         CompletableFuture<TemporaryEvent> answer = new CompletableFuture<>();
         synchronized (this) {
-            if (isOver || (built.hasAdd() && sentBytes - receivedBytes > BUFFER_BYTES)) {
+            if (isOver) {
                 return CompletableFuture.failedFuture(unavailable());
             }
             unanswered.put(id, answer);
@@ -102,8 +136,22 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
     private void enqueue(TemporaryCall call, long bytes) {
         enqueue(call);
         sentBytes += bytes;
+        count(bytes);
         if (caughtUp == null && sentBytes - receivedBytes > BEHIND_BYTES) {
             caughtUp = new CompletableFuture<>();
+        }
+    }
+
+    /** @param bytes negative if they are free again */
+    private synchronized void count(long bytes) {
+        if (isOver) {
+            return;
+        }
+        countedBytes += bytes;
+        if (bytes > 0) {
+            memory.take(bytes);
+        } else {
+            memory.release(-bytes);
         }
     }
 
@@ -136,6 +184,10 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
         heard();
         Set<Subscription.Sink> offered = new LinkedHashSet<>();
         for (TemporaryEvent event : response.getEventsList()) {
+            if (event.hasShared()) {
+                count(received.apply(event.getShared()));
+                continue;
+            }
             if (!event.hasDelivery() && !event.hasEnded()) {
                 answered(event);
                 continue;
@@ -171,6 +223,7 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
     private void acknowledged(long bytes) {
         CompletableFuture<Void> waiting;
         synchronized (this) {
+            count(receivedBytes - bytes);
             receivedBytes = bytes;
             waiting = caughtUp;
             if (waiting == null || (!isOver && sentBytes - bytes > BEHIND_BYTES / 2)) {
@@ -181,8 +234,10 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
         waiting.complete(null);
     }
 
-    HeldMessage held(TemporaryEvent.Hold hold) {
-        return new Held(hold.getHold(), LinkMessages.read(hold.getMessage()), hold.getDeliveryCount());
+    OfferedMessage held(TemporaryEvent.Hold hold) {
+        Held held = new Held(hold);
+        count(held.bytes);
+        return held;
     }
 
     /** The open calls and the consumers. */
@@ -210,6 +265,7 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
         List<CompletableFuture<TemporaryEvent>> failed;
         List<Subscription.Sink> sinks;
         synchronized (this) {
+            count(-countedBytes);
             isOver = true;
             failed = new ArrayList<>(unanswered.values());
             sinks = new ArrayList<>(consumers.values());
@@ -232,16 +288,27 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
     }
 
     /** A message that the other node keeps for this link. */
-    private final class Held implements HeldMessage {
+    private final class Held implements OfferedMessage {
         private final long hold;
         private final Message message;
         private final int deliveryCount;
+        private final long bytes;
         private final AtomicBoolean isSettled = new AtomicBoolean();
+        private volatile CompletableFuture<Void> unused = DONE;
 
-        Held(long hold, Message message, int deliveryCount) {
-            this.hold = hold;
-            this.message = message;
-            this.deliveryCount = deliveryCount;
+        Held(TemporaryEvent.Hold from) {
+            hold = from.getHold();
+            message = received.read(from.getMessage());
+            deliveryCount = from.getDeliveryCount();
+            bytes = from.getMessage().getShared() == 0 ? Entry.bytesOf(message) : Entry.MESSAGE_BYTES;
+        }
+
+        /** The queue learns late that the message is accepted, so its limits also bound what waits on this node. */
+        @Override
+        public void countUntil(CompletableFuture<Void> sent) {
+            if (message.body().size() >= FanoutMemory.SHARED_BYTES_MIN) {
+                unused = sent;
+            }
         }
 
         @Override
@@ -257,11 +324,15 @@ final class GuestLink extends LinkEnd<TemporaryCall> {
         @Override
         public void settle(Verdict verdict) {
             if (isSettled.compareAndSet(false, true)) {
-                tell(TemporaryCall.newBuilder()
-                        .setSettle(TemporaryCall.Settle.newBuilder()
-                                .setHold(hold)
-                                .setVerdict(LinkMessages.write(verdict))));
+                (verdict == Verdict.ACCEPT ? unused : DONE).thenRun(() -> tellQueue(verdict));
             }
+        }
+
+        private void tellQueue(Verdict verdict) {
+            count(-bytes);
+            tell(TemporaryCall.newBuilder()
+                    .setSettle(
+                            TemporaryCall.Settle.newBuilder().setHold(hold).setVerdict(LinkMessages.write(verdict))));
         }
     }
 }

@@ -34,9 +34,11 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
     private final Wire<UseResponse> wire;
     private final OwnQueues queues;
     private final QueueRows rows;
+    private final SentMessages sent;
+    private final ReceivedMessages received = new ReceivedMessages();
     private final Map<Long, Subscription> consumers = new ConcurrentHashMap<>();
     /** Sorted, so that other consumers get released messages in their order. */
-    private final Map<Long, HeldMessage> holds = new ConcurrentSkipListMap<>();
+    private final Map<Long, Hold> holds = new ConcurrentSkipListMap<>();
 
     private final AtomicLong lastHold = new AtomicLong();
     private volatile long receivedBytes;
@@ -46,11 +48,16 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
     /** The work that has begun last. Only for the pump. */
     private CompletableFuture<Void> current = DONE;
 
+    private record Hold(HeldMessage message, Runnable endUse) {}
+
     HostLink(Wire<UseResponse> wire, OwnQueues queues, QueueRows rows, Executor executor) {
         super(executor);
         this.wire = wire;
         this.queues = queues;
         this.rows = rows;
+        sent = new SentMessages(
+                rows::linksShareMessages,
+                shared -> enqueue(TemporaryEvent.newBuilder().setShared(shared).build()));
     }
 
     void received(UseRequest request) {
@@ -102,6 +109,7 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
 
     private void make(TemporaryCall call) {
         switch (call.getKindCase()) {
+            case SHARED -> received.apply(call.getShared());
             case ADD -> add(call);
             case SUBSCRIBE -> subscribe(call);
             case ALLOW -> allow(call.getAllow());
@@ -124,7 +132,7 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
         TemporaryCall.Add add = call.getAdd();
         onQueue(
                 call,
-                queue -> queue.add(LinkMessages.read(add.getMessage()), Duration.ofMillis(add.getDelayMs())),
+                queue -> queue.add(received.read(add.getMessage()), Duration.ofMillis(add.getDelayMs())),
                 (event, isStored) -> event.setFull(!isStored));
     }
 
@@ -150,9 +158,10 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
     }
 
     private void settle(TemporaryCall.Settle settle) {
-        HeldMessage held = holds.remove(settle.getHold());
+        Hold held = holds.remove(settle.getHold());
         if (held != null) {
-            held.settle(LinkMessages.read(settle.getVerdict()));
+            held.message.settle(LinkMessages.read(settle.getVerdict()));
+            held.endUse.run();
         }
     }
 
@@ -189,16 +198,17 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
 
     private TemporaryEvent.Hold.Builder hold(HeldMessage held) {
         long number = lastHold.incrementAndGet();
-        holds.put(number, held);
+        SentMessages.Use use = sent.use(held.message());
+        holds.put(number, new Hold(held, use.end()));
         return TemporaryEvent.Hold.newBuilder()
                 .setHold(number)
-                .setMessage(LinkMessages.write(held.message()))
+                .setMessage(use.message())
                 .setDeliveryCount(held.deliveryCount());
     }
 
     /** The consumers and held messages of the other node. */
     int size() {
-        return consumers.size() + holds.size();
+        return consumers.size() + holds.size() + received.size();
     }
 
     @Override
@@ -220,7 +230,7 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
         inTurn(() -> {
             consumers.values().forEach(consumer -> consumer.cancel(Long.MAX_VALUE));
             consumers.clear();
-            holds.values().forEach(held -> held.settle(Verdict.RELEASE));
+            holds.values().forEach(held -> held.message.settle(Verdict.RELEASE));
             holds.clear();
             return DONE;
         });
@@ -235,7 +245,7 @@ final class HostLink extends LinkEnd<TemporaryEvent> {
         }
 
         @Override
-        public void offer(int round, HeldMessage message) {
+        public void offer(int round, OfferedMessage message) {
             enqueue(TemporaryEvent.newBuilder()
                     .setId(id)
                     .setDelivery(hold(message).setRound(round))

@@ -58,13 +58,13 @@ final class MemoryQueue implements QueueAccess {
     private long drainedBy = Entry.NEVER;
 
     /** @param whenAbandoned runs once if the queue ends by itself: it has lost its last consumer, was not used, or is closed as empty */
-    MemoryQueue(QueueDeclaration declaration, QueueSurroundings node, Runnable whenAbandoned) {
+    MemoryQueue(QueueDeclaration declaration, String user, QueueSurroundings node, Runnable whenAbandoned) {
         QueueSettings settings = QueueSettings.of(declaration);
         this.declaration = declaration;
         this.whenAbandoned = whenAbandoned;
         expires = settings.expires();
         clock = node.clock();
-        memory = node.memory().new Share(declaration.getName());
+        memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
         deadLetters = new DeadLetters(declaration, settings, memory, node);
         contents = new QueueContents(settings, memory, deadLetters);
         takers = new Turns<>(declaration.getName(), settings.isSingleActiveConsumer());
@@ -345,7 +345,7 @@ final class MemoryQueue implements QueueAccess {
     }
 
     /** One delivery of a message. */
-    private final class Loan implements HeldMessage {
+    private final class Loan implements OfferedMessage {
         private final Entry entry;
         private final int deliveryCount;
         private boolean hasEnded;
@@ -370,6 +370,13 @@ final class MemoryQueue implements QueueAccess {
         @Override
         public int deliveryCount() {
             return deliveryCount;
+        }
+
+        @Override
+        public void countUntil(CompletableFuture<Void> sent) {
+            if (entry.isLarge()) {
+                memory.keepUntil(entry, sent);
+            }
         }
 
         @Override

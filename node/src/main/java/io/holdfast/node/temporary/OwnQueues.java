@@ -29,8 +29,9 @@ final class OwnQueues implements AutoCloseable {
         if (row == null) {
             return null;
         }
-        MemoryQueue queue =
-                byId.computeIfAbsent(id, any -> new MemoryQueue(row.getDeclaration(), surroundings, () -> delete(row)));
+        MemoryQueue queue = byId.computeIfAbsent(
+                id,
+                any -> new MemoryQueue(row.getDeclaration(), rows.takeDeclarer(row), surroundings, () -> delete(row)));
         // The news of its removal can have come before the queue was in the map.
         if (row(namespace, name, id) == null) {
             removed(id);

@@ -11,7 +11,9 @@ import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.QueueSettings.Overflow;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +28,10 @@ final class QueueContents {
     private final DeadLetters deadLetters;
     private final ReadyMessages ready = new ReadyMessages();
     private final NavigableSet<Entry> delayed = new TreeSet<>(ReadyMessages.BY_DEADLINE);
+    private final Set<Entry> heldLarge = new HashSet<>();
     private long numbered;
     private long held;
-    private long heldBytes;
+    private long heldSmallBytes;
 
     QueueContents(QueueSettings settings, QueueMemory.Share memory, DeadLetters deadLetters) {
         this.settings = settings;
@@ -43,8 +46,8 @@ final class QueueContents {
      */
     boolean add(Message message, Duration delay, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
-        Entry entry = new Entry(message, priority(message));
-        if (!memory.take(entry.bytes)) {
+        Entry entry = new Entry(message, priority(message), memory.mayShare());
+        if (!memory.take(entry)) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OVERLOADED, "consume messages: the temporary queue has no memory left");
         }
@@ -76,7 +79,7 @@ final class QueueContents {
             if (settings.overflow() == Overflow.REJECT_PUBLISH_DLX) {
                 deadLetters.add(entry, Cause.MAXLEN);
             } else {
-                memory.giveBack(entry.bytes);
+                memory.giveBack(entry);
             }
             return false;
         }
@@ -129,7 +132,11 @@ final class QueueContents {
         Entry entry = ready.takeNext();
         entry.deliveries++;
         held++;
-        heldBytes += entry.bytes;
+        if (entry.isLarge()) {
+            heldLarge.add(entry);
+        } else {
+            heldSmallBytes += entry.bytes;
+        }
         return entry;
     }
 
@@ -137,7 +144,7 @@ final class QueueContents {
         endHold(entry);
         Long deliveryLimit = settings.deliveryLimit();
         if (verdict == Verdict.ACCEPT) {
-            memory.giveBack(entry.bytes);
+            memory.giveBack(entry);
         } else if (verdict == Verdict.REJECT) {
             deadLetters.add(entry, Cause.REJECTED);
         } else if (deliveryLimit != null && entry.deliveries > deliveryLimit) {
@@ -162,14 +169,18 @@ final class QueueContents {
 
     private void endHold(Entry entry) {
         held--;
-        heldBytes -= entry.bytes;
+        if (entry.isLarge()) {
+            heldLarge.remove(entry);
+        } else {
+            heldSmallBytes -= entry.bytes;
+        }
     }
 
     /** Delayed messages stay: they have not arrived yet. */
     long purge() {
         long purged = ready.size();
         while (!ready.isEmpty()) {
-            memory.giveBack(ready.takeNext().bytes);
+            memory.giveBack(ready.takeNext());
         }
         return purged;
     }
@@ -177,9 +188,11 @@ final class QueueContents {
     /** Drops all messages. No other call may follow. */
     void drop() {
         purge();
-        delayed.forEach(entry -> memory.giveBack(entry.bytes));
+        delayed.forEach(memory::giveBack);
         delayed.clear();
-        memory.giveBack(heldBytes);
+        heldLarge.forEach(memory::giveBack);
+        heldLarge.clear();
+        memory.giveBack(heldSmallBytes);
     }
 
     long ready() {

@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TemporaryServiceGrpc;
 import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
@@ -27,6 +28,7 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
     private final IntFunction<ManagedChannel> channels;
     private final OwnQueues queues;
     private final QueueRows rows;
+    private final MemoryShare memory;
     private final Executor executor;
     /** A link that has ended stays until the next tick. So a dead node costs one connection per second, not one per message. */
     private final Map<Integer, GuestLink> guests = new ConcurrentHashMap<>();
@@ -39,11 +41,13 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
             IntFunction<ManagedChannel> channels,
             OwnQueues queues,
             QueueRows rows,
+            MemoryShare memory,
             Executor executor,
             TemporaryMetrics metrics) {
         this.channels = channels;
         this.queues = queues;
         this.rows = rows;
+        this.memory = memory;
         this.executor = executor;
         metrics.gauge(
                 "link.entries",
@@ -106,7 +110,7 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
 
         Dialled(int node) {
             this.node = node;
-            link = new GuestLink(node, this, rows::index, executor);
+            link = new GuestLink(node, this, rows::index, rows::linksShareMessages, memory, executor);
         }
 
         @Override

@@ -10,8 +10,14 @@ interface QueueRows {
     @Nullable
     DeclaredQueue find(String namespace, String name);
 
+    /** The user for whom the memory of a queue counts. Only once for each queue. */
+    String takeDeclarer(DeclaredQueue queue);
+
     /** The metadata index of what {@link #find} sees. */
     long index();
+
+    /** Whether all nodes understand the shared messages of links. */
+    boolean linksShareMessages();
 
     /** Completes when this node has reached the index, or has waited for it too long. */
     CompletableFuture<Void> reach(long index);

@@ -31,10 +31,7 @@ final class RemoteQueue implements QueueAccess {
 
     @Override
     public CompletableFuture<Boolean> add(Message message, Duration delay) {
-        TemporaryCall.Add.Builder add = TemporaryCall.Add.newBuilder()
-                .setMessage(LinkMessages.write(message))
-                .setDelayMs(Math.max(0, delay.toMillis()));
-        return link.ask(call().setAdd(add)).thenApply(answer -> !answer.getFull());
+        return link.add(call(), message, delay).thenApply(answer -> !answer.getFull());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.holdfast.node.temporary;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.HeldMessage;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,7 +24,7 @@ interface Subscription {
     /** Gets the offers of a queue. */
     interface Sink {
         /** Called with the lock of the queue, so it only notes the message. To settle an offer that was taken back has no effect. */
-        void offer(int round, HeldMessage message);
+        void offer(int round, OfferedMessage message);
 
         /** Follows one or more offers, without the lock. */
         void wake();

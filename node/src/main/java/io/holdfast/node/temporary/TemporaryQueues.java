@@ -1,5 +1,6 @@
 package io.holdfast.node.temporary;
 
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.exchange.Lookups;
 import io.holdfast.node.exchange.Topology;
 import io.holdfast.node.message.ConsumerTerms;
@@ -69,9 +70,20 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         metrics = new TemporaryMetrics(node.metrics().registry());
         rows = new TopologyRows(node, topology);
         QueueClock clock = QueueClock.of(node.timer(), executor);
-        QueueMemory memory = new QueueMemory(node.config().temporary(), clock, metrics);
+        QueueMemory memory = new QueueMemory(
+                node.config().temporary(),
+                node.memory().share(MemoryUse.TEMPORARY_QUEUES),
+                rows::linksShareMessages,
+                clock,
+                metrics);
         own = new OwnQueues(rows, new QueueSurroundings(clock, memory, deadLetters, metrics));
-        links = new QueueLinks(other -> channels.open(state.nodeAddress(other)), own, rows, executor, metrics);
+        links = new QueueLinks(
+                other -> channels.open(state.nodeAddress(other)),
+                own,
+                rows,
+                node.memory().share(MemoryUse.LINKS),
+                executor,
+                metrics);
         ticks = new RepeatedTask(links::tick, links::hasLinks, TICK_MS, executor, node.timer());
         server.addOnEventLoops(links);
         topology.listen(listener);

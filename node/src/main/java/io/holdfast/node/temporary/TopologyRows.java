@@ -1,5 +1,6 @@
 package io.holdfast.node.temporary;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.exchange.Topology;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.DeclaredQueue;
@@ -24,8 +25,18 @@ record TopologyRows(NodeContext node, Topology topology) implements QueueRows {
     }
 
     @Override
+    public String takeDeclarer(DeclaredQueue queue) {
+        return topology.takeDeclarer(queue);
+    }
+
+    @Override
     public long index() {
         return node.state().image().version();
+    }
+
+    @Override
+    public boolean linksShareMessages() {
+        return node.state().image().supports(FeatureLevel.THIRD);
     }
 
     @Override

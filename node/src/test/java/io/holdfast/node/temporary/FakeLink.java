@@ -1,5 +1,6 @@
 package io.holdfast.node.temporary;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
 import java.util.ArrayDeque;
@@ -10,13 +11,15 @@ import java.util.function.Consumer;
 final class FakeLink {
     final GuestLink guest;
     final HostLink host;
+    final MemoryShare guestMemory = MemoryShare.of(128 << 20);
     long guestIndex;
 
     private final Queue<Runnable> work = new ArrayDeque<>();
     private boolean isCut;
 
     FakeLink(FakeNode node) {
-        guest = new GuestLink(1, wire(this::toHost), () -> guestIndex, work::add);
+        guest = new GuestLink(
+                1, wire(this::toHost), () -> guestIndex, node::linksShareMessages, guestMemory, work::add);
         host = new HostLink(wire(this::toGuest), node.queues, node, work::add);
     }
 

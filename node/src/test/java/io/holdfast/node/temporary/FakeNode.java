@@ -3,6 +3,7 @@ package io.holdfast.node.temporary;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.config.TemporaryLimits;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
@@ -31,6 +32,8 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     /** Each as its body, a space, and its cause. */
     final List<String> deadLetters = new ArrayList<>();
 
+    boolean linksShareMessages = true;
+    String declarer = "";
     boolean isFailing;
     /** What becomes of dead letters. */
     CompletableFuture<Result> stored = CompletableFuture.completedFuture(Result.STORED);
@@ -45,7 +48,17 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     FakeNode(TemporaryLimits limits) {
         TemporaryMetrics metrics = new TemporaryMetrics(registry);
         queues = new OwnQueues(
-                this, new QueueSurroundings(clock, new QueueMemory(limits, clock, metrics), this, metrics));
+                this,
+                new QueueSurroundings(
+                        clock,
+                        new QueueMemory(
+                                limits,
+                                MemoryShare.of(limits.nodeBytesMax()),
+                                this::linksShareMessages,
+                                clock,
+                                metrics),
+                        this,
+                        metrics));
     }
 
     static Message message(String body) {
@@ -103,6 +116,16 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     @Override
     public @Nullable DeclaredQueue find(String namespace, String name) {
         return rows.get(name);
+    }
+
+    @Override
+    public boolean linksShareMessages() {
+        return linksShareMessages;
+    }
+
+    @Override
+    public String takeDeclarer(DeclaredQueue queue) {
+        return declarer;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.DeclaredQueue;
@@ -286,5 +287,48 @@ class MemoryQueueTest {
         assertThat(received)
                 .containsOnly(
                         IntStream.range(0, count).mapToObj(Integer::toString).toList());
+    }
+
+    @Test
+    void shouldCountAMessageOnceForAllItsQueues() {
+        Message message = message(LARGE);
+        List<MemoryQueue> queues = IntStream.range(0, 200)
+                .mapToObj(i -> node.queue("q" + i, Map.of()))
+                .toList();
+
+        queues.forEach(queue -> assertThat(queue.add(message, Duration.ZERO)).isCompletedWithValue(true));
+        assertThat(node.metric("bytes")).isLessThan(2L * LARGE.length());
+
+        queues.get(0).get();
+        queues.forEach(MemoryQueue::purge);
+        assertThat(node.metric("bytes")).isGreaterThan(LARGE.length());
+        queues.get(0).close();
+        assertThat(node.metric("bytes")).isZero();
+    }
+
+    @Test
+    void shouldCountAnAcceptedMessageUntilItsConnectionHasSentIt() {
+        MemoryQueue queue = node.queue("work", Map.of());
+        Receiver stalled = new Receiver(queue);
+        stalled.room = new CompletableFuture<>();
+        add(queue, LARGE);
+
+        stalled.messages.get(0).settle(Verdict.ACCEPT);
+        queue.close();
+
+        assertThat(node.metric("bytes")).isGreaterThan(LARGE.length());
+        stalled.room.complete(null);
+        assertThat(node.metric("bytes")).isZero();
+    }
+
+    @Test
+    void shouldKeepRoomForAnotherUserAndForShortReplies() {
+        IntStream.range(0, 100).forEach(i -> fill(node.queue("q" + i, Map.of())));
+        assertThat(node.queue("replies", Map.of()).add(message("short"), Duration.ZERO))
+                .isCompletedWithValue(true);
+
+        node.declarer = "ann";
+
+        assertThat(fill(node.queue("other", Map.of()))).isPositive();
     }
 }

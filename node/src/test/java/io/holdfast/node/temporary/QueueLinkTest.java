@@ -131,15 +131,15 @@ class QueueLinkTest {
 
     @Test
     void shouldPauseAndThenRefusePublishersWhileTheLinkIsBehind() {
-        Message large = message("x".repeat(1 << 20));
+        String large = "x".repeat(1 << 20);
         List<CompletableFuture<Boolean>> adds = new ArrayList<>();
-        IntStream.range(0, 3).forEach(i -> adds.add(remote.add(large, Duration.ZERO)));
+        IntStream.range(0, 3).forEach(i -> adds.add(remote.add(message(large), Duration.ZERO)));
         assertThat(link.guest.pause()).isNull();
 
-        IntStream.range(3, 32).forEach(i -> adds.add(remote.add(large, Duration.ZERO)));
+        IntStream.range(3, 32).forEach(i -> adds.add(remote.add(message(large), Duration.ZERO)));
         CompletableFuture<Void> pause = link.guest.pause();
         assertThat(pause).isNotDone();
-        assertThat(reason(remote.add(large, Duration.ZERO))).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE);
+        assertThat(reason(remote.add(message(large), Duration.ZERO))).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE);
         link.carry();
 
         assertThat(pause).isCompleted();
@@ -229,5 +229,65 @@ class QueueLinkTest {
         assertThat(node.clock.timers()).isZero();
         assertThat(link.guest.size() + link.host.size()).isZero();
         assertThat(shared.available(() -> {})).isEqualTo(2);
+    }
+
+    @Test
+    void shouldCarryAMessageOnceForAllQueuesAndOnceForAllConsumers() {
+        Message large = message("x".repeat(1 << 20));
+        List<RemoteQueue> queues = IntStream.range(0, 200)
+                .mapToObj(i -> new RemoteQueue(link.guest, node.declare(declaration("q" + i, Map.of()))))
+                .toList();
+        queues.forEach(queue -> queue.add(large, Duration.ZERO));
+        link.carry();
+        List<HeldMessage> got = new ArrayList<>();
+
+        for (RemoteQueue queue : queues) {
+            Receiver receiver = new Receiver(queue);
+            link.carry();
+            got.addAll(receiver.messages);
+        }
+
+        assertThat(got).hasSize(200).allMatch(held -> held.message().equals(large));
+        assertThat(node.metric("bytes")).isBetween(1L << 20, 2L << 20);
+        assertThat(link.guestMemory.used()).isBetween(1L << 20, 2L << 20);
+        got.forEach(held -> held.settle(Verdict.ACCEPT));
+        link.carry();
+        assertThat(node.metric("bytes")).isZero();
+        assertThat(link.guestMemory.used()).isZero();
+        assertThat(link.host.size()).as("only the consumers").isEqualTo(200);
+    }
+
+    @Test
+    void shouldCopyAMessageForNodesOfAnEarlierLevelAndReleaseItWithTheLink() {
+        node.linksShareMessages = false;
+        Message large = message("x".repeat(100_000));
+        Receiver receiver = new Receiver(remote);
+
+        remote.add(large, Duration.ZERO);
+        remote.add(large, Duration.ZERO);
+        link.carry();
+
+        assertThat(receiver.messages).extracting(HeldMessage::message).containsExactly(large, large);
+        assertThat(link.guestMemory.used()).isGreaterThan(200_000);
+        link.guest.end();
+        link.carry();
+        receiver.messages.get(0).settle(Verdict.RELEASE);
+        assertThat(link.guestMemory.used()).isZero();
+    }
+
+    @Test
+    void shouldKeepAnAcceptedMessageInItsQueueUntilItsConnectionHasSentIt() {
+        Receiver stalled = new Receiver(remote);
+        stalled.room = new CompletableFuture<>();
+        add(local, "x".repeat(100_000));
+        link.carry();
+
+        stalled.messages.get(0).settle(Verdict.ACCEPT);
+        link.carry();
+
+        assertThat(node.metric("bytes")).isPositive();
+        stalled.room.complete(null);
+        link.carry();
+        assertThat(node.metric("bytes")).isZero();
     }
 }
