@@ -1,13 +1,44 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.ErrorReason;
+import java.util.Map;
+
 /**
  * The limits of an acquire request, or of a member that waits for records.
  *
  * @param recordsMax most records to lease; 0 if the member only wants to know whether there are any
  * @param bytesMax approximate limit for the size of the records
  * @param leaseMs duration of the leases; 0 for the group's default
+ * @param recordBytesMax if the next record is larger, the acquire fails: see {@link #neededBytes}. 0 for no limit
  */
-public record AcquireTerms(int recordsMax, long bytesMax, long leaseMs) {
+public record AcquireTerms(int recordsMax, long bytesMax, long leaseMs, long recordBytesMax) {
     /** Leases nothing; only reports that there are records. */
     public static final AcquireTerms NOTICE = new AcquireTerms(0, 0, 0);
+
+    private static final String RECORD_BYTES = "record_bytes";
+
+    public AcquireTerms(int recordsMax, long bytesMax, long leaseMs) {
+        this(recordsMax, bytesMax, leaseMs, 0);
+    }
+
+    /** The size of the record that has exceeded {@code recordBytesMax}; 0 if the acquire has failed for another reason. */
+    public static long neededBytes(Throwable failure) {
+        return FutureFailures.of(failure) instanceof Refusal refusal
+                ? Long.parseLong(refusal.facts().getOrDefault(RECORD_BYTES, "0"))
+                : 0;
+    }
+
+    /** The failure that {@link #neededBytes} understands. */
+    public static Refusal needs(long recordBytes) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                "try again: the next record needs more memory",
+                Map.of(RECORD_BYTES, Long.toString(recordBytes)));
+    }
+
+    boolean allows(long recordBytes) {
+        return recordBytesMax == 0 || recordBytes <= recordBytesMax;
+    }
 }

@@ -167,12 +167,16 @@ final class Dispatcher {
             return List.of();
         }
         AcquireTerms terms = acquire.terms();
-        List<RecordSelector.Chosen> chosen = from.take(
-                acquire.member(),
-                terms.recordsMax(),
-                terms.bytesMax(),
-                bytes -> records.tryHold(bytes, acquire.result()));
+        long[] firstBytes = new long[1];
+        List<RecordSelector.Chosen> chosen =
+                from.take(acquire.member(), terms.recordsMax(), terms.bytesMax(), bytes -> {
+                    firstBytes[0] = bytes;
+                    return terms.allows(bytes) && records.tryHold(bytes, acquire.result());
+                });
         served(acquire.groupId(), acquire.member(), terms, chosen.size());
+        if (!terms.allows(firstBytes[0])) {
+            throw AcquireTerms.needs(firstBytes[0]);
+        }
         if (hasRounds(acquire.groupId(), policy)) {
             rounds.compute(acquire.groupId(), (id, before) -> {
                 RetryRound round = (before == null ? RetryRound.NEW : before).after(chosen);

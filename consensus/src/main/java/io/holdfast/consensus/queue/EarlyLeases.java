@@ -156,7 +156,9 @@ final class EarlyLeases {
                     boolean hasRoom = bytes < claim.terms.bytesMax();
                     RecordCache.Found found = hasRoom ? records.at(offset) : NOT_READ;
                     if (found != null) {
-                        bytes += RecordCache.size(found.record());
+                        int size = RecordCache.size(found.record());
+                        hasRoom &= claim.terms.allows(size);
+                        bytes = hasRoom ? bytes + size : Long.MAX_VALUE;
                     }
                     // An offset without a record is released, so that the next selection settles it.
                     (hasRoom && found != null ? leased : tooMany)

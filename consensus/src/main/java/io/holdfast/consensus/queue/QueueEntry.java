@@ -221,7 +221,7 @@ final class QueueEntry {
                 return;
             }
             chosen = dispatcher.take(choice, policy, acquire);
-        } catch (Refusal e) { // the records cannot be read from disk; other requests can still succeed
+        } catch (Refusal e) { // the records are unreadable or too large; other requests can still succeed
             acquire.result().completeExceptionally(e);
             return;
         }
@@ -267,7 +267,11 @@ final class QueueEntry {
         Acquire rest = new Acquire(
                 acquire.groupId(),
                 acquire.member(),
-                new AcquireTerms(terms.recordsMax() - chosen.size(), terms.bytesMax() - bytes, terms.leaseMs()),
+                new AcquireTerms(
+                        terms.recordsMax() - chosen.size(),
+                        terms.bytesMax() - bytes,
+                        terms.leaseMs(),
+                        terms.recordBytesMax()),
                 acquire.early(),
                 new CompletableFuture<>());
         unserved.add(rest);

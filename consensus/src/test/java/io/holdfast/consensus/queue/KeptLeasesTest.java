@@ -97,6 +97,25 @@ class KeptLeasesTest {
     }
 
     @Test
+    void shouldNameTheSizeOfARecordAboveTheLimitInsteadOfLeasingIt() {
+        AcquireTerms small = new AcquireTerms(3, 200, KeptLeases.LEASE_MS, 200);
+        CompletableFuture<List<LeasedRecord>> wait = queues.coordinator.whenReady(GROUP, FEED, small);
+        queues.partition.waiting.addAll(List.of("k".repeat(500), ""));
+
+        queues.partition.proposeWaiting();
+        long needed = queues.coordinator
+                .acquire(GROUP, FEED, small, false)
+                .handle((records, failure) -> AcquireTerms.neededBytes(failure))
+                .join();
+
+        assertThat(offsets(wait)).isEmpty();
+        assertThat(needed).isBetween(500L, 700L);
+        assertThat(offsets(queues.coordinator.acquire(
+                        GROUP, FEED, new AcquireTerms(3, needed, KeptLeases.LEASE_MS, needed), false)))
+                .containsExactly(0L);
+    }
+
+    @Test
     void shouldGetRecordsThatExceededItsBytesBeforeLaterOnes() {
         CompletableFuture<List<LeasedRecord>> first =
                 queues.coordinator.whenReady(GROUP, FEED, new AcquireTerms(3, 40, KeptLeases.LEASE_MS));
