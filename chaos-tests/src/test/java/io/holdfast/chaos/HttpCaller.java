@@ -81,6 +81,10 @@ final class HttpCaller {
         }
     }
 
+    SSLContext tls() {
+        return http.sslContext();
+    }
+
     /** A client with the same certificates that offers only HTTP/1.1. */
     HttpCaller withoutHttp2() {
         return new HttpCaller(
