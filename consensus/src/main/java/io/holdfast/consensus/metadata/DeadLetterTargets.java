@@ -4,6 +4,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.DeadLetterTopics;
+import io.holdfast.record.ProjectNames;
 import io.holdfast.v1.QueueConfig;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,6 +38,13 @@ public final class DeadLetterTargets {
     /** Whether the settings of the group name an exchange or a topic for its dead letters. */
     public static boolean isNamed(GroupRow group) {
         return group.getConfig().hasDeadLetterExchange() || group.getConfig().hasDeadLetterTopic();
+    }
+
+    /** Whether a topic is the own dead-letter topic of a group, or a chosen one. A cheap lookup. */
+    public static boolean takesLetters(MetadataImage image, TopicRow topic) {
+        return topic.getDeadLettersOf() != 0
+                || image.groups().sendLettersTo(topic.getName())
+                || (topic.hasEntry() && image.groups().sendLettersTo(ProjectNames.firstTopic(topic.getName())));
     }
 
     private static @Nullable String obstacle(TopicRow topic) {

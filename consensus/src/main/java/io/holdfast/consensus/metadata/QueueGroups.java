@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -31,6 +32,8 @@ public final class QueueGroups implements MetadataSection {
     private final ListMultimap<Long, GroupRow> withBacklogRules;
     private final Supplier<ListMultimap<String, GroupRow>> byOwnName =
             Suppliers.memoize(() -> Multimaps.index(all(), GroupRow::getName));
+    private final Supplier<Set<String>> deadLetterTopics = Suppliers.memoize(() ->
+            all().stream().map(group -> group.getConfig().getDeadLetterTopic()).collect(Collectors.toSet()));
     private final long nextId;
 
     private QueueGroups(NavigableMap<String, GroupRow> byName, long nextId) {
@@ -93,6 +96,11 @@ public final class QueueGroups implements MetadataSection {
     /** The groups of a topic whose records expire on time, whose backlog is limited, or that compare all priorities. A cheap lookup. */
     public List<GroupRow> withBacklogRules(long topicId) {
         return withBacklogRules.get(topicId);
+    }
+
+    /** Whether the settings of a group name this topic for its dead letters. A cheap lookup. */
+    boolean sendLettersTo(String topic) {
+        return deadLetterTopics.get().contains(topic);
     }
 
     public boolean hasBacklogRules() {

@@ -106,14 +106,17 @@ final class BatchPublisher {
         List<RecordBatch> accepted = appends.accept(group, sender, sent);
         TopicConfig topic = config(group);
         long nowMs = System.currentTimeMillis();
-        List<RecordBatch> parts = TimestampRules.apply(topic, accepted, nowMs);
+        List<RecordBatch> parts =
+                DeadLetterRules.apply(state.image(), group.topicId(), TimestampRules.apply(topic, accepted, nowMs));
         RecordBatch batch = accepted.contains(sent) ? parts.get(0) : sent;
+        if (!parts.equals(accepted)
+                && parts.stream().mapToLong(RecordBatch::sizeInBytes).sum() > appends.storedBytesMax()) {
+            throw BatchCheck.tooLarge(
+                    "send smaller batches: with its new timestamps or headers, this one has more than "
+                            + appends.storedBytesMax() + " bytes");
+        }
         if (!topic.getStampAppendTime()) {
             return store(group, batch, parts, sequence, terms, scheduled);
-        }
-        if (parts.stream().mapToLong(RecordBatch::sizeInBytes).sum() > appends.storedBytesMax()) {
-            throw BatchCheck.tooLarge("send smaller batches: with its new timestamps, this one has more than "
-                    + appends.storedBytesMax() + " bytes");
         }
         return store(group, batch, parts, sequence, terms, scheduled)
                 .thenApply(taken -> new Taken(

@@ -2,10 +2,8 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.record.InvalidBatchException;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
-import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicConfig;
 import java.util.List;
@@ -45,19 +43,7 @@ final class TimestampRules {
     }
 
     private static RecordBatch stamped(RecordBatch batch, long nowMs) {
-        try {
-            RecordBatchBuilder stamped = new RecordBatchBuilder(batch.compression());
-            if (batch.producerId() != RecordBatch.NO_PRODUCER) {
-                stamped.producer(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
-            }
-            batch.forEach(
-                    RecordBatch.PLAIN_BYTES_MAX,
-                    (delta, record) ->
-                            stamped.add(new LogRecord(nowMs, record.key(), record.value(), record.headers())));
-            return new RecordBatch(stamped.build());
-        } catch (InvalidBatchException e) {
-            throw new IllegalStateException("the batch was checked before", e);
-        }
+        return BatchRewrite.of(batch, record -> new LogRecord(nowMs, record.key(), record.value(), record.headers()));
     }
 
     private static void check(long timestampMs, long firstMs, long lastMs, long nowMs) {
