@@ -39,6 +39,16 @@ public final class ProjectNames {
         return laterTopics(first) + generation;
     }
 
+    /** The reverse of {@link #laterTopic}. Any other name stays as it is. */
+    public static String firstTopic(String name) {
+        int at = name.lastIndexOf(GENERATION);
+        return at >= 0
+                        && NUMBER.matcher(name.substring(at + GENERATION.length()))
+                                .matches()
+                ? name.substring(0, at)
+                : name;
+    }
+
     /** The prefix of all results of {@link #laterTopic}. */
     public static String laterTopics(String first) {
         return first + GENERATION;

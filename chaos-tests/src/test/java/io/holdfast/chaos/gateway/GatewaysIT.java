@@ -165,8 +165,7 @@ class GatewaysIT {
             assertThat(row.stored().apply(scene)).isEqualTo(before);
 
             client.security().grant(needed);
-            if (protocol == Protocol.KAFKA
-                    && row.call().equals("DescribeConsumerGroup")) { // Kafka's request also names the topic
+            if (row.call().endsWith("ConsumerGroup")) { // these calls find the topic in the group
                 client.security()
                         .grant(List.of(new Permission(login.user(), Action.DESCRIBE, ResourceType.TOPIC, scene.name)));
             }

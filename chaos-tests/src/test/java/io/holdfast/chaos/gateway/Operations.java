@@ -186,7 +186,7 @@ final class Operations {
                 question(
                         "describe a queue group",
                         "DescribeQueueGroup",
-                        group(DESCRIBE),
+                        List.of(new Need(DESCRIBE, ResourceType.GROUP), new Need(DESCRIBE, ResourceType.TOPIC)),
                         Scene::createQueue,
                         (by, scene) -> by.floor(scene.name, scene.name),
                         0L),

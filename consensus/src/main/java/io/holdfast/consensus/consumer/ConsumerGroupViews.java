@@ -61,6 +61,38 @@ public final class ConsumerGroupViews {
         });
     }
 
+    /**
+     * The subscriptions of the members that have one of these ids.
+     *
+     * @param instanceId empty for none
+     */
+    public List<List<String>> subscriptions(String group, String memberId, String instanceId) {
+        return shard.ask(table -> {
+            ConsumerGroupState state = table.state(group);
+            return state == null
+                    ? List.of()
+                    : state.members().stream()
+                            .filter(member -> member.id().equals(memberId)
+                                    || (!instanceId.isEmpty()
+                                            && member.instance().equals(instanceId)))
+                            .map(member -> List.copyOf(member.topics()))
+                            .toList();
+        });
+    }
+
+    /** The ids of the topics in which a group has offsets, committed or staged. */
+    public Set<Long> offsetTopicIds(String group) {
+        return shard.ask(table -> {
+            ConsumerGroupState state = table.state(group);
+            return state == null
+                    ? Set.of()
+                    : state.partitions().stream()
+                            .filter(partition -> partition.committed() != null || partition.hasStaged())
+                            .map(partition -> partition.name().topicId())
+                            .collect(Collectors.toSet());
+        });
+    }
+
     /** Whether a member owns a partition under this ownership epoch. */
     public boolean owns(String group, String member, OwnedPartition owned) {
         return shard.ask(table -> {

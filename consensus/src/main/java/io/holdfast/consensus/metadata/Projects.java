@@ -6,6 +6,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.ProjectNames;
 import io.holdfast.v1.TopicEntry;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,17 +65,22 @@ public final class Projects {
     /**
      * The groups that the name of a subscription can mean. There are several only if groups of several topics have the name, and none has
      * an entry. In the plain project, {@code TOPIC~GROUP} chooses one of them.
+     *
+     * @param isVisible other groups count as absent
      */
-    public static List<GroupRow> subscription(MetadataImage image, String project, String id) {
+    public static List<GroupRow> subscription(
+            MetadataImage image, String project, String id, Predicate<GroupRow> isVisible) {
         QueueGroups groups = image.groups();
         String name = ProjectNames.group(project, id);
         GroupRow entered = withEntry(groups, name);
-        if (entered != null) {
+        if (entered != null && isVisible.test(entered)) {
             return List.of(entered);
         }
         int tilde = project.equals(ProjectNames.PLAIN) ? id.indexOf('~') : -1;
         GroupRow chosen = tilde < 0 ? null : groups.get(id.substring(0, tilde), id.substring(tilde + 1));
-        return chosen == null ? groups.named(name) : List.of(chosen);
+        return chosen != null && isVisible.test(chosen)
+                ? List.of(chosen)
+                : groups.named(name).stream().filter(isVisible).toList();
     }
 
     /** The id that reaches a group in the plain project. */

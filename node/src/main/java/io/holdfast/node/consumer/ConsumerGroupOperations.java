@@ -19,7 +19,6 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.CommitOffsetsRequest;
 import io.holdfast.v1.CommitOffsetsResponse;
 import io.holdfast.v1.ConsumerGroup;
@@ -111,8 +110,7 @@ final class ConsumerGroupOperations {
                 group,
                 coordinator -> {
                     outside.check(request.getGroup());
-                    access.checkKeptRecords(
-                            context, "Heartbeat", Action.ACTION_CONSUME, request.getGroup(), coordinator);
+                    access.checkHeartbeat(context, request, coordinator.views());
                     return coordinator
                             .heartbeat(request, config, true, false, waitMs)
                             .thenApply(answer -> answer.toBuilder()
@@ -128,8 +126,7 @@ final class ConsumerGroupOperations {
                 context,
                 shards.of(request.getGroup()),
                 coordinator -> {
-                    access.checkKeptRecords(
-                            context, "LeaveConsumerGroup", Action.ACTION_CONSUME, request.getGroup(), coordinator);
+                    access.checkLeave(context, request.getGroup(), request.getMemberId(), coordinator.views());
                     return coordinator
                             .leave(request.getGroup(), request.getMemberId(), request.getKeepPlace())
                             .thenApply(ok -> LeaveConsumerGroupResponse.newBuilder()
@@ -198,6 +195,7 @@ final class ConsumerGroupOperations {
                     List<ConsumerGroup> groups = new ArrayList<>();
                     parts.forEach(part -> groups.addAll(part.getGroupsList()));
                     groups.removeIf(group -> !access.maySeeGroup(context, group.getName()));
+                    groups.replaceAll(group -> access.visible(context, group));
                     groups.sort(Comparator.comparing(ConsumerGroup::getName));
                     Page<ConsumerGroup> page =
                             Page.of(groups, ConsumerGroup::getName, request.getPageSize(), request.getPageToken());
@@ -211,7 +209,9 @@ final class ConsumerGroupOperations {
 
     private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
             RequestContext context, DescribeConsumerGroupRequest request) {
-        return leaders.describe(context, request.getName()).thenCompose(known -> describe(context, known));
+        return leaders.describe(context, request.getName())
+                .thenCompose(known -> describe(context, known))
+                .thenApply(whole -> access.visible(context, whole));
     }
 
     private CompletableFuture<DescribeConsumerGroupResponse> describe(
@@ -262,8 +262,7 @@ final class ConsumerGroupOperations {
                 shards.of(request.getName()),
                 coordinator -> {
                     outside.check(request.getName());
-                    access.checkKeptRecords(
-                            context, "DeleteConsumerGroup", Action.ACTION_DELETE, request.getName(), coordinator);
+                    access.checkDelete(context, request.getName(), coordinator.views());
                     return coordinator
                             .delete(request.getName())
                             .thenApply(ok -> DeleteConsumerGroupResponse.newBuilder()

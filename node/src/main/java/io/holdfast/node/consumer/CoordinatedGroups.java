@@ -16,7 +16,6 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
-import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroup;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.HeartbeatRequest;
@@ -93,7 +92,7 @@ public final class CoordinatedGroups {
     public CompletableFuture<DescribeConsumerGroupResponse> describe(RequestContext context, String group) {
         try {
             access.checkDescribe(context, group);
-            return leaders.describe(context, group).thenApply(found -> found.getDescription());
+            return leaders.describe(context, group).thenApply(found -> access.visible(context, found.getDescription()));
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -135,8 +134,7 @@ public final class CoordinatedGroups {
         return shards.forMember(context, request.getGroup())
                 .thenCompose(shard -> local.onLeader(shard, coordinator -> {
                     outside.check(request.getGroup());
-                    access.checkKeptRecords(
-                            context, "Heartbeat", Action.ACTION_CONSUME, request.getGroup(), coordinator);
+                    access.checkHeartbeat(context, request, coordinator.views());
                     return coordinator.heartbeat(
                             request,
                             ConsumerGroupRequests.complete(request.getCreateWith()),
@@ -151,7 +149,7 @@ public final class CoordinatedGroups {
         try {
             access.checkMember(context, "LeaveConsumerGroup", group);
             return local.onLeader(shards.of(group), coordinator -> {
-                access.checkKeptRecords(context, "LeaveConsumerGroup", Action.ACTION_CONSUME, group, coordinator);
+                access.checkLeave(context, group, member, coordinator.views());
                 return coordinator.leave(group, member, keepPlace);
             });
         } catch (Refusal e) {

@@ -1,7 +1,8 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
+import io.holdfast.consensus.consumer.ConsumerGroupViews;
+import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
@@ -9,6 +10,10 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.ConsumerGroup;
+import io.holdfast.v1.ConsumerGroupMember;
+import io.holdfast.v1.DescribeConsumerGroupResponse;
+import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
 import java.util.Collection;
@@ -64,6 +69,45 @@ public final class GroupAccess {
         return access.may(context.principal(), Need.group(Action.ACTION_DESCRIBE, group));
     }
 
+    public boolean maySeeTopic(RequestContext context, String topic) {
+        return access.may(context.principal(), Need.topic(Action.ACTION_DESCRIBE, topic));
+    }
+
+    /** A member belongs to other users if the caller may see none of its topics. */
+    public boolean maySeeMember(RequestContext context, Collection<String> topics) {
+        return topics.isEmpty() || topics.stream().anyMatch(topic -> maySeeTopic(context, topic));
+    }
+
+    public List<String> visibleTopics(RequestContext context, Collection<String> topics) {
+        return topics.stream().filter(topic -> maySeeTopic(context, topic)).toList();
+    }
+
+    /** The group without the topics that the caller may not see. */
+    ConsumerGroup visible(RequestContext context, ConsumerGroup group) {
+        return group.toBuilder()
+                .clearTopics()
+                .addAllTopics(visibleTopics(context, group.getTopicsList()))
+                .build();
+    }
+
+    /** The description without the topics and members that the caller may not see. */
+    DescribeConsumerGroupResponse visible(RequestContext context, DescribeConsumerGroupResponse whole) {
+        DescribeConsumerGroupResponse.Builder shown = whole.toBuilder()
+                .setGroup(visible(context, whole.getGroup()))
+                .clearMembers()
+                .clearPartitions();
+        for (ConsumerGroupMember member : whole.getMembersList()) {
+            if (maySeeMember(context, member.getTopicsList())) {
+                shown.addMembers(
+                        member.toBuilder().clearTopics().addAllTopics(visibleTopics(context, member.getTopicsList())));
+            }
+        }
+        whole.getPartitionsList().stream()
+                .filter(one -> maySeeTopic(context, one.getPartition().getTopic()))
+                .forEach(shown::addPartitions);
+        return shown.build();
+    }
+
     public boolean mayRead(RequestContext context, String topic) {
         return access.may(context.principal(), read(topic));
     }
@@ -73,20 +117,61 @@ public final class GroupAccess {
         existing(topicIds).forEach(topic -> access.check(context, call, read(topic.getName())));
     }
 
+    /** @throws Refusal if the heartbeat would continue or replace a member of other users, or could release their records */
+    void checkHeartbeat(RequestContext context, HeartbeatRequest request, ConsumerGroupViews views) {
+        checkChangeOfMember(
+                context, "Heartbeat", request.getGroup(), request.getMemberId(), request.getInstanceId(), views);
+    }
+
+    /** @throws Refusal if the member belongs to other users, or its end could release their records */
+    void checkLeave(RequestContext context, String group, String member, ConsumerGroupViews views) {
+        checkChangeOfMember(context, "LeaveConsumerGroup", group, member, "", views);
+    }
+
+    private void checkChangeOfMember(
+            RequestContext context,
+            String call,
+            String group,
+            String member,
+            String instance,
+            ConsumerGroupViews views) {
+        if (access.isEnforced()) {
+            checkKeptRecords(context, call, Action.ACTION_CONSUME, group, views);
+            views.subscriptions(group, member, instance).forEach(topics -> checkSeesMember(context, call, topics));
+        }
+    }
+
+    /** @throws Refusal unless the caller {@link #maySeeMember may see} a member with these topics */
+    public void checkSeesMember(RequestContext context, String call, Collection<String> topics) {
+        if (!maySeeMember(context, topics)) {
+            access.checkFound(context, call, topics.iterator().next(), "the topics of the group's members");
+        }
+    }
+
+    /** @throws Refusal if the group has offsets in a topic that the caller may not see, or its end could release records */
+    void checkDelete(RequestContext context, String group, ConsumerGroupViews views) {
+        if (access.isEnforced()) {
+            String call = "DeleteConsumerGroup";
+            checkKeptRecords(context, call, Action.ACTION_DELETE, group, views);
+            existing(views.offsetTopicIds(group))
+                    .filter(topic -> !Topics.isDraining(topic.getName()))
+                    .forEach(topic ->
+                            access.checkFound(context, call, topic.getName(), "all topics of group '" + group + "'"));
+        }
+    }
+
     /**
      * For calls after which a group can stop reading its topics: changes of members and subscriptions, and the deletion of the group.
      *
      * @param action that the call needs on the group, for the audit log
      * @throws Refusal if a topic keeps records for the group, and the caller may not read it
      */
-    void checkKeptRecords(
-            RequestContext context, String call, Action action, String group, ConsumerGroupCoordinator coordinator) {
-        if (access.isEnforced()) {
-            existing(coordinator.views().readTopicIds(group))
-                    .filter(topic -> keepsRecordsForGroups(topic) && !mayRead(context, topic.getName()))
-                    .forEach(topic ->
-                            access.check(context, call, List.of(Need.group(action, group), read(topic.getName()))));
-        }
+    private void checkKeptRecords(
+            RequestContext context, String call, Action action, String group, ConsumerGroupViews views) {
+        existing(views.readTopicIds(group))
+                .filter(topic -> keepsRecordsForGroups(topic) && !mayRead(context, topic.getName()))
+                .forEach(topic ->
+                        access.check(context, call, List.of(Need.group(action, group), read(topic.getName()))));
     }
 
     private Stream<TopicRow> existing(Collection<Long> topicIds) {

@@ -4,6 +4,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,11 @@ public final class OutsideSubscription {
         this.topics = topics;
         this.mayRead = mayRead;
         this.write = write;
+    }
+
+    /** The topics that the member may read. It can name any others, so they say nothing about its owner. */
+    public List<String> readTopics() {
+        return topics.get().stream().filter(mayRead).toList();
     }
 
     /** Completes when the group has the topics that keep records by the current metadata. Has no effect below feature level 3. */

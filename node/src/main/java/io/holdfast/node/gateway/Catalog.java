@@ -14,7 +14,6 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ResourceType;
 import java.util.EnumSet;
 import java.util.List;
@@ -95,14 +94,7 @@ public final class Catalog {
         if (row == null) {
             return null;
         }
-        try {
-            access.check(context, call.getBareMethodName(), Need.topic(Action.ACTION_DESCRIBE, row.getName()));
-        } catch (Refusal e) {
-            throw e.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED
-                    ? Refusal.of(
-                            e.reason(), "ask an administrator for the permission to describe the topic with this id")
-                    : e;
-        }
+        access.checkFound(context, call.getBareMethodName(), row.getName(), "the topic with this id");
         return new TopicView(row, state);
     }
 

@@ -14,6 +14,7 @@ import io.holdfast.v1.ConsumerGroup;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.HeartbeatResponse;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +61,17 @@ public final class GatewayGroups {
     // ---- members that only the gateway knows
 
     /** Makes topics keep their records for the group of a member. */
-    public interface Interest {
+    public static final class Interest {
+        private final OutsideSubscription subscription;
+
+        private Interest(OutsideSubscription subscription) {
+            this.subscription = subscription;
+        }
+
         /** See {@link OutsideSubscription#store}. */
-        CompletableFuture<Void> store();
+        public CompletableFuture<Void> store() {
+            return subscription.store();
+        }
     }
 
     /**
@@ -82,7 +91,7 @@ public final class GatewayGroups {
 
     /** The subscription of such a member, after {@link #admit}. Store it before the member joins. */
     public Interest interest(RequestContext context, String group, Supplier<Set<String>> topics) {
-        return services.offsets().subscription(context, group, topics)::store;
+        return new Interest(services.offsets().subscription(context, group, topics));
     }
 
     /** The ids of the members that exclude those of the gateway; none if this node does not coordinate the group. Not for responses. */
@@ -110,6 +119,22 @@ public final class GatewayGroups {
     public void admitHeartbeat(RequestContext context, String group, String member) {
         GroupNames.checkMember(group, member);
         access().checkMember(context, "Heartbeat", group);
+    }
+
+    /**
+     * Admits a request that adds or removes a member. Such members assign the partitions to each other, so each can stop all others.
+     *
+     * @param present the subscriptions of the group's members. The oldest one that reads a topic decides
+     * @throws Refusal if the members belong to other users
+     */
+    public void admitAmong(RequestContext context, MethodDescriptor<?, ?> call, Supplier<List<Interest>> present) {
+        if (control.isEnforced()) {
+            present.get().stream()
+                    .map(member -> member.subscription.readTopics())
+                    .filter(topics -> !topics.isEmpty())
+                    .findFirst()
+                    .ifPresent(topics -> access().checkSeesMember(context, call.getBareMethodName(), topics));
+        }
     }
 
     // ---- stored members
@@ -168,6 +193,16 @@ public final class GatewayGroups {
                 .thenApply(all -> all.stream()
                         .filter(group -> access().maySeeGroup(context, group.getName()))
                         .toList());
+    }
+
+    /** Whether a response may show a member with this subscription. */
+    public boolean maySeeMember(RequestContext context, Collection<String> topics) {
+        return access().maySeeMember(context, topics);
+    }
+
+    /** The topics of a subscription that a response may show. They need not exist. */
+    public List<String> visibleTopics(RequestContext context, Collection<String> topics) {
+        return access().visibleTopics(context, topics);
     }
 
     /** Of the groups that the gateway has in memory, those that the caller may see. Both maps have the names of groups as keys. */

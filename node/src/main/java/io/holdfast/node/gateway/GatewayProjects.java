@@ -74,10 +74,16 @@ public final class GatewayProjects {
      */
     public @Nullable ProjectSubscription subscription(RequestContext context, String project, String id) {
         MetadataImage image = state.image();
-        List<GroupRow> rows = Projects.subscription(image, project, id);
+        List<GroupRow> rows = Projects.subscription(image, project, id, row -> maySee(context, row));
         String name =
                 rows.isEmpty() ? ProjectNames.group(project, id) : rows.get(0).getName();
         access.check(context, "DescribeQueueGroup", Need.group(Action.ACTION_DESCRIBE, name));
+        if (rows.isEmpty()) {
+            image.groups()
+                    .named(name)
+                    .forEach(hidden -> access.checkFound(
+                            context, "DescribeQueueGroup", hidden.getTopic(), "the topic of group '" + name + "'"));
+        }
         if (rows.size() > 1) {
             throw Refusal.invalid("use the subscription TOPIC~" + name + " of the project " + ProjectNames.PLAIN
                     + ": several topics have a queue group '" + name + "'");
@@ -117,8 +123,11 @@ public final class GatewayProjects {
 
     private Stream<ProjectSubscription> visible(
             RequestContext context, MetadataImage image, Stream<GroupRow> rows, String project) {
-        return rows.filter(row -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, row.getName()))
-                .map(row -> view(image, row, project));
+        return rows.filter(row -> maySee(context, row)).map(row -> view(image, row, project));
+    }
+
+    private boolean maySee(RequestContext context, GroupRow group) {
+        return access.maySeeGroup(context.principal(), group.getTopic(), group.getName());
     }
 
     /** @param project in which a topic without an entry appears, if its name fits */

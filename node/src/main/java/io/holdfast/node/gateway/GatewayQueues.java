@@ -23,7 +23,6 @@ import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
-import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SettleResponse;
 import io.holdfast.v1.Settlement;
@@ -71,11 +70,16 @@ public final class GatewayQueues {
     }
 
     private boolean maySee(RequestContext context, GroupRow group) {
-        return access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group.getName());
+        return access.maySeeGroup(context.principal(), group.getTopic(), group.getName());
     }
 
     private static Queue queue(GroupRow row) {
         return new Queue(row.getTopic(), row.getName(), row.getConfig());
+    }
+
+    /** @throws Refusal if the caller may not see the queue groups with this name in any topic */
+    public void admitView(RequestContext context, String group) {
+        access.check(context, "DescribeQueueGroup", Need.group(Action.ACTION_DESCRIBE, group));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.holdfast.node.monitor;
 
+import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
@@ -15,7 +16,6 @@ import io.holdfast.v1.NodeMetricHistory;
 import io.holdfast.v1.ResourceType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /** Measures the metrics of this node regularly, and answers MetricService for all nodes. Any thread. */
@@ -85,15 +85,16 @@ public final class MonitorServices implements AutoCloseable {
 
     private ListBacklogsResponse localBacklogs(RequestContext context, ListBacklogsRequest request) {
         Predicate<String> isAsked = topic -> request.getTopic().isEmpty() || topic.equals(request.getTopic());
-        BiPredicate<ResourceType, String> maySee =
-                (type, name) -> node.access().maySee(context.principal(), type, name);
+        AccessControl access = node.access();
         ListBacklogsResponse.Builder answer = BacklogPages.of(
                 groups.backlogs(
-                        (topic, group) -> isAsked.test(topic) && maySee.test(ResourceType.RESOURCE_TYPE_GROUP, group)),
+                        (topic, group) -> isAsked.test(topic) && access.maySeeGroup(context.principal(), topic, group)),
                 request);
         if (request.getWithScheduled()) {
             ScheduledTopics.addLocal(
-                    answer, node.state(), isAsked.and(topic -> maySee.test(ResourceType.RESOURCE_TYPE_TOPIC, topic)));
+                    answer,
+                    node.state(),
+                    isAsked.and(topic -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic)));
         }
         return answer.build();
     }

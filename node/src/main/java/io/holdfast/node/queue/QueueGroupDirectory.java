@@ -105,10 +105,13 @@ final class QueueGroupDirectory {
             RequestContext context, String topic, String name, QueueConfig config, @Nullable SubscriptionEntry entry) {
         return submitCreate(context, topic, name, config, entry).thenApply(reply -> {
             if (reply.getResult() == MetadataResult.METADATA_RESULT_GROUP_EXISTS) {
+                String found = reply.getGroup().getTopic();
+                String where = access.maySeeGroup(context.principal(), found, name)
+                        ? "topic '" + found + "'"
+                        : "another topic";
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_GROUP_EXISTS,
-                        "choose another name, or update the group: topic '"
-                                + reply.getGroup().getTopic() + "' has a group '" + name + "'");
+                        "choose another name, or update the group: " + where + " has a group '" + name + "'");
             }
             return reply.getGroup();
         });

@@ -156,7 +156,7 @@ public final class QueueGroupOperations {
                 ? state.image().groups().all()
                 : state.image().groups().of(state.topic(request.getTopic()).getName());
         List<QueueGroup> groupsByKey = found.stream()
-                .filter(group -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_GROUP, group.getName()))
+                .filter(group -> access.maySeeGroup(context.principal(), group.getTopic(), group.getName()))
                 .map(QueueGroupOperations::toApi)
                 .sorted(Comparator.comparing(QueueGroupOperations::pageKey))
                 .toList();

@@ -75,6 +75,22 @@ public final class AccessControl {
         check(context.auditedFor(needs), call, needs);
     }
 
+    /**
+     * Like {@link #check}, for a topic that the request reaches without naming it. Only the audit log gets its name.
+     *
+     * @param what stands for the topic in the refusal, such as {@code the topic with this id}
+     * @throws Refusal if the caller may not see the topic
+     */
+    public void checkFound(RequestContext context, String call, String topic, String what) {
+        try {
+            check(context, call, Need.topic(Action.ACTION_DESCRIBE, topic));
+        } catch (Refusal e) {
+            throw e.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED
+                    ? Refusal.of(e.reason(), "ask an administrator for the permission to describe " + what, e.facts())
+                    : e;
+        }
+    }
+
     /** Writes the audit line of a checked request that changes the cluster, although its permissions are not administrative. */
     public void audit(RequestContext context, String call, List<Need> needs) {
         audit.record(context, call, needs, "");
@@ -138,6 +154,12 @@ public final class AccessControl {
     /** Whether a list may show a resource. */
     public boolean maySee(Principal principal, ResourceType type, String name) {
         return may(principal, new Need(Action.ACTION_DESCRIBE, type, name));
+    }
+
+    /** Whether a list may show what a group does in a topic. Groups of different topics and users can have the same name. */
+    public boolean maySeeGroup(Principal principal, String topic, String group) {
+        return maySee(principal, ResourceType.RESOURCE_TYPE_GROUP, group)
+                && maySee(principal, ResourceType.RESOURCE_TYPE_TOPIC, topic);
     }
 
     /** Whether the principal has a permission, or needs none. Not for refusing a request: it writes no audit line. */

@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.node.request.Need;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.ProjectNames;
+import io.holdfast.record.SnapshotName;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.AddParticipantsRequest;
 import io.holdfast.v1.BackupCutServiceGrpc;
@@ -47,7 +48,6 @@ import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.TopicEntry;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.TransactionServiceGrpc;
-import io.holdfast.v1.UpdateQueueGroupRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The permissions that each call of the API needs. A service is only available if all its calls are in the table. */
 final class AccessTable {
@@ -64,11 +65,7 @@ final class AccessTable {
         List<Need> needs(Q request);
 
         default Rule<Q> and(Rule<Q> other) {
-            return request -> {
-                List<Need> all = new ArrayList<>(needs(request));
-                all.addAll(other.needs(request));
-                return all;
-            };
+            return request -> both(needs(request), other.needs(request));
         }
     }
 
@@ -128,12 +125,14 @@ final class AccessTable {
                 QueueGroupServiceGrpc.getCreateQueueGroupMethod(),
                 AccessTable.<CreateQueueGroupRequest>topic(ACTION_CONSUME, one -> one.getTopic())
                         .and(group(ACTION_CREATE, one -> one.getName())));
-        put(QueueGroupServiceGrpc.getUpdateQueueGroupMethod(), AccessTable::update);
+        put(
+                QueueGroupServiceGrpc.getUpdateQueueGroupMethod(),
+                one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
         // The groups are those that the caller may see. Whether the topic exists is only for those who may see it.
         put(
                 QueueGroupServiceGrpc.getListQueueGroupsMethod(),
                 one -> one.getTopic().isEmpty() ? List.of() : List.of(Need.topic(ACTION_DESCRIBE, one.getTopic())));
-        put(QueueGroupServiceGrpc.getDescribeQueueGroupMethod(), group(ACTION_DESCRIBE, one -> one.getName()));
+        put(QueueGroupServiceGrpc.getDescribeQueueGroupMethod(), one -> seeing(one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getDeleteQueueGroupMethod(),
                 one -> moving(ACTION_DELETE, one.getTopic(), one.getName()));
@@ -145,12 +144,14 @@ final class AccessTable {
                 AccessTable.<ExplainRecordRequest>topic(
                                 ACTION_DESCRIBE, one -> one.getPartition().getTopic())
                         .and(group(ACTION_DESCRIBE, one -> one.getGroup())));
-        put(QueueGroupServiceGrpc.getRedriveDeadLettersMethod(), group(ACTION_ALTER, one -> one.getName()));
+        put(
+                QueueGroupServiceGrpc.getRedriveDeadLettersMethod(),
+                one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getPeekQueueGroupMethod(),
                 AccessTable.<PeekQueueGroupRequest>topic(ACTION_CONSUME, one -> one.getTopic())
                         .and(group(ACTION_DESCRIBE, one -> one.getName())));
-        put(QueueGroupServiceGrpc.getPlanQueueGroupPurgeMethod(), group(ACTION_DESCRIBE, one -> one.getName()));
+        put(QueueGroupServiceGrpc.getPlanQueueGroupPurgeMethod(), one -> seeing(one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getPurgeQueueGroupMethod(),
                 one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
@@ -158,12 +159,20 @@ final class AccessTable {
                 QueueGroupServiceGrpc.getDecideParkedRecordsMethod(),
                 one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
 
-        put(SnapshotServiceGrpc.getCreateSnapshotMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getGroup()));
+        put(
+                SnapshotServiceGrpc.getCreateSnapshotMethod(),
+                one -> both(
+                        moving(ACTION_ALTER, one.getTopic(), one.getGroup()),
+                        namingSnapshot(one.getName(), one.getGroup())));
         put(SnapshotServiceGrpc.getSeekToSnapshotMethod(), one -> moving(ACTION_ALTER, one.getTopic(), one.getGroup()));
         put(
                 SnapshotServiceGrpc.getCreateGroupFromSnapshotMethod(),
                 one -> moving(ACTION_CREATE, one.getTopic(), one.getGroup()));
-        put(SnapshotServiceGrpc.getRestoreSnapshotMethod(), topic(ACTION_ALTER, one -> one.getTopic()));
+        put(
+                SnapshotServiceGrpc.getRestoreSnapshotMethod(),
+                one -> both(
+                        List.of(Need.topic(ACTION_ALTER, one.getTopic())),
+                        namingSnapshot(one.getName(), one.getGroup())));
         put(
                 SnapshotServiceGrpc.getListSnapshotsMethod(),
                 one -> one.getTopic().isEmpty() ? List.of() : List.of(Need.topic(ACTION_DESCRIBE, one.getTopic())));
@@ -181,10 +190,10 @@ final class AccessTable {
                 one -> List.of(letters(ACTION_CONSUME, one.getTopic(), one.getName())));
         put(
                 DeadLetterServiceGrpc.getPlanDeadLetterRedriveMethod(),
-                one -> redriving(ACTION_DESCRIBE, one.getTopic(), one.getName()));
+                one -> withLetters(seeing(one.getTopic(), one.getName()), one.getTopic(), one.getName()));
         put(
                 DeadLetterServiceGrpc.getRedrivePlannedDeadLettersMethod(),
-                one -> redriving(ACTION_ALTER, one.getTopic(), one.getName()));
+                one -> withLetters(moving(ACTION_ALTER, one.getTopic(), one.getName()), one.getTopic(), one.getName()));
         put(
                 DeadLetterServiceGrpc.getPlanDeadLetterPurgeMethod(),
                 one -> List.of(letters(ACTION_DESCRIBE, one.getTopic(), one.getName())));
@@ -284,15 +293,34 @@ final class AccessTable {
         return (Rule<Q>) rule;
     }
 
-    /** A topic gets what clients of Pub/Sub publish to the id in its entry, so the permission must also cover the name of that id. */
+    /** A topic with an entry gets what clients of Pub/Sub publish to its id, and to the first generation of its name. */
     private static List<Need> naming(Action action, String topic, TopicEntry entry) {
-        String claimed = entry.getId().isEmpty() ? topic : ProjectNames.topic(entry.getProject(), entry.getId());
-        return claimed.equals(topic)
-                ? List.of(Need.topic(action, topic))
-                : List.of(Need.topic(action, topic), Need.topic(action, claimed));
+        Stream<String> names = entry.getId().isEmpty()
+                ? Stream.of(topic)
+                : Stream.of(
+                        topic, ProjectNames.topic(entry.getProject(), entry.getId()), ProjectNames.firstTopic(topic));
+        return names.distinct().map(name -> Need.topic(action, name)).toList();
     }
 
-    /** A topic can delete records that all its groups have settled, so only those who may read them move a group. */
+    /** A snapshot takes a name in a project. That needs a group of this project, or permissions that cover the name there. */
+    private static List<Need> namingSnapshot(String snapshot, String group) {
+        SnapshotName name = SnapshotName.parse(snapshot);
+        if (name.project().equals(ProjectNames.PLAIN)) {
+            return List.of();
+        }
+        return group.startsWith(ProjectNames.prefix(name.project()))
+                ? List.of(Need.group(ACTION_ALTER, group))
+                : List.of(
+                        Need.group(ACTION_ALTER, ProjectNames.group(name.project(), name.id())),
+                        Need.topic(ACTION_DESCRIBE, ProjectNames.topic(name.project(), name.id())));
+    }
+
+    /** Groups of different topics and users can have the same name, so a permission on the name alone is never enough. */
+    private static List<Need> seeing(String topic, String group) {
+        return List.of(Need.group(ACTION_DESCRIBE, group), Need.topic(ACTION_DESCRIBE, topic));
+    }
+
+    /** A topic can delete records that all its groups have settled, so only those who may read them move or change a group. */
     private static List<Need> moving(Action action, String topic, String group) {
         return List.of(Need.group(action, group), Need.topic(ACTION_CONSUME, topic));
     }
@@ -316,16 +344,12 @@ final class AccessTable {
     }
 
     /** The counts for a filter tell what the reasons are, so the caller must be permitted to read them. */
-    private static List<Need> redriving(Action action, String topic, String group) {
-        return List.of(Need.group(action, group), letters(ACTION_CONSUME, topic, group));
+    private static List<Need> withLetters(List<Need> needs, String topic, String group) {
+        return both(needs, List.of(letters(ACTION_CONSUME, topic, group)));
     }
 
-    /** A new start moves a group in the partitions in which it has not begun. */
-    private static List<Need> update(UpdateQueueGroupRequest request) {
-        return request.getUpdateMask().getPathsList().stream()
-                        .anyMatch(path -> path.startsWith("start") || path.equals("*"))
-                ? moving(ACTION_ALTER, request.getTopic(), request.getName())
-                : List.of(Need.group(ACTION_ALTER, request.getName()));
+    private static List<Need> both(List<Need> first, List<Need> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
     /** A topic can delete records that all its groups have read. */

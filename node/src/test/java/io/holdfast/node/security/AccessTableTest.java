@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.CreateSnapshotRequest;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.HeartbeatRequest;
@@ -19,6 +20,7 @@ import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.RedrivePlannedDeadLettersRequest;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekTarget;
+import io.holdfast.v1.SnapshotServiceGrpc;
 import io.holdfast.v1.TopicEntry;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.UpdateTopicRequest;
@@ -65,7 +67,9 @@ class AccessTableTest {
                                 .setName("eu.mail")
                                 .build()))
                 .containsExactly(
-                        Need.group(Action.ACTION_ALTER, "eu.mail"), Need.topic(Action.ACTION_CONSUME, letters));
+                        Need.group(Action.ACTION_ALTER, "eu.mail"),
+                        Need.topic(Action.ACTION_CONSUME, "shop"),
+                        Need.topic(Action.ACTION_CONSUME, letters));
         assertThat(table.rule(DeadLetterServiceGrpc.getPurgeDeadLettersMethod())
                         .needs(PurgeDeadLettersRequest.newBuilder()
                                 .setTopic("shop")
@@ -93,6 +97,32 @@ class AccessTableTest {
         assertThat(table.rule(TopicServiceGrpc.getUpdateTopicMethod())
                         .needs(update.toBuilder().clearEntry().build()))
                 .containsExactly(Need.topic(Action.ACTION_ALTER, later));
+    }
+
+    /** It would get what clients of Pub/Sub publish to the first generation. */
+    @Test
+    void shouldAskForTheFirstGenerationOfAName() {
+        String later = "orders_-FE2";
+        CreateTopicRequest create = CreateTopicRequest.newBuilder()
+                .setName(later)
+                .setEntry(TopicEntry.newBuilder().setProject("holdfast").setId(later))
+                .build();
+
+        assertThat(table.rule(TopicServiceGrpc.getCreateTopicMethod()).needs(create))
+                .contains(Need.topic(Action.ACTION_CREATE, "orders"));
+    }
+
+    @Test
+    void shouldAskForNoMoreToNameASnapshotInTheProjectOfItsGroup() {
+        CreateSnapshotRequest create = CreateSnapshotRequest.newBuilder()
+                .setName("v1@shop")
+                .setTopic("bank.rates")
+                .setGroup("shop.mail")
+                .build();
+
+        assertThat(table.rule(SnapshotServiceGrpc.getCreateSnapshotMethod()).needs(create))
+                .containsExactly(
+                        Need.group(Action.ACTION_ALTER, "shop.mail"), Need.topic(Action.ACTION_CONSUME, "bank.rates"));
     }
 
     /** Otherwise the answer would say whether a hidden topic exists, and a new group could let a topic delete records that nobody has read. */

@@ -13,6 +13,8 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.ProjectNames;
+import io.holdfast.record.SnapshotName;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CreateGroupFromSnapshotRequest;
 import io.holdfast.v1.CreateGroupFromSnapshotResponse;
@@ -144,7 +146,7 @@ final class SnapshotOperations {
                 .all()
                 .filter(one -> topic.isEmpty() || one.getTopic().equals(topic))
                 .filter(one -> one.getName().startsWith(request.getNamePrefix()))
-                .filter(one -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, one.getTopic()))
+                .filter(one -> maySee(context, one.getTopic()))
                 .toList();
         Page<GroupSnapshot> page =
                 Page.of(found, GroupSnapshot::getName, request.getPageSize(), request.getPageToken());
@@ -174,7 +176,8 @@ final class SnapshotOperations {
 
     private CompletableFuture<SeekToSnapshotResponse> seek(RequestContext context, SeekToSnapshotRequest request) {
         GroupRow group = groups.get(request.getTopic(), request.getGroup());
-        return groups.seek(context, group, ofTopic(request.getSnapshot(), request.getTopic()), request.getPlanOnly())
+        GroupSnapshotRow snapshot = ofTopic(context, "SeekToSnapshot", request.getSnapshot(), request.getTopic());
+        return groups.seek(context, group, snapshot, request.getPlanOnly())
                 .thenApply(all -> SeekToSnapshotResponse.newBuilder()
                         .setHeader(headers.header())
                         .addAllPartitions(all)
@@ -183,7 +186,8 @@ final class SnapshotOperations {
 
     private CompletableFuture<CreateGroupFromSnapshotResponse> createGroup(
             RequestContext context, CreateGroupFromSnapshotRequest request) {
-        GroupSnapshotRow snapshot = ofTopic(request.getSnapshot(), request.getTopic());
+        GroupSnapshotRow snapshot =
+                ofTopic(context, "CreateGroupFromSnapshot", request.getSnapshot(), request.getTopic());
         return groups.create(context, request.getGroup(), request.getConfig(), snapshot)
                 .thenApply(group -> CreateGroupFromSnapshotResponse.newBuilder()
                         .setHeader(headers.header())
@@ -192,17 +196,42 @@ final class SnapshotOperations {
     }
 
     private GroupSnapshotRow toSee(RequestContext context, String call, String name) {
-        GroupSnapshotRow row = directory.get(name);
-        access.check(
-                context,
-                call,
-                Need.topic(Action.ACTION_DESCRIBE, row.getSnapshot().getTopic()));
+        GroupSnapshotRow row = find(context, call, name);
+        access.checkFound(context, call, row.getSnapshot().getTopic(), "the topic of snapshot '" + name + "'");
         return row;
+    }
+
+    /** A caller who sees nothing of a project does not learn which snapshots it has. */
+    private GroupSnapshotRow find(RequestContext context, String call, String name) {
+        SnapshotConfigs.checkName(name);
+        GroupSnapshotRow row = state.image().snapshots().get(name);
+        SnapshotName parsed = SnapshotName.parse(name);
+        if ((row == null || !maySee(context, row.getSnapshot().getTopic())) && !seesPartOf(context, parsed.project())) {
+            access.check(
+                    context,
+                    call,
+                    Need.topic(Action.ACTION_DESCRIBE, ProjectNames.topic(parsed.project(), parsed.id())));
+        }
+        return directory.get(name);
+    }
+
+    private boolean seesPartOf(RequestContext context, String project) {
+        String prefix = ProjectNames.prefix(project);
+        return prefix.isEmpty()
+                || state.image().topics().subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream()
+                        .anyMatch(topic -> maySee(context, topic))
+                || state.image().groups().all().stream()
+                        .anyMatch(group -> group.getName().startsWith(prefix)
+                                && access.maySeeGroup(context.principal(), group.getTopic(), group.getName()));
+    }
+
+    private boolean maySee(RequestContext context, String topic) {
+        return access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic);
     }
 
     /** Needs the permissions that the creation has needed. */
     private GroupSnapshotRow toChange(RequestContext context, String call, String name) {
-        GroupSnapshotRow row = directory.get(name);
+        GroupSnapshotRow row = toSee(context, call, name);
         GroupSnapshot snapshot = row.getSnapshot();
         access.check(
                 context,
@@ -214,9 +243,9 @@ final class SnapshotOperations {
     }
 
     /** The refusal does not name the snapshot's own topic, which the caller may not be permitted to see. */
-    private GroupSnapshotRow ofTopic(String name, String topic) {
+    private GroupSnapshotRow ofTopic(RequestContext context, String call, String name, String topic) {
         long topicId = state.topic(topic).getTopicId();
-        GroupSnapshotRow row = directory.get(name);
+        GroupSnapshotRow row = find(context, call, name);
         if (row.getTopicId() != topicId) {
             throw Refusal.invalid(
                     "choose a snapshot of topic '" + topic + "': '" + name + "' belongs to another topic");

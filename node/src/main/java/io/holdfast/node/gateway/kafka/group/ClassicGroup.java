@@ -3,7 +3,6 @@ package io.holdfast.node.gateway.kafka.group;
 import io.holdfast.node.gateway.GatewayGroups.Interest;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
-import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,8 +66,7 @@ final class ClassicGroup {
     record View(String state, String protocolType, String protocol, List<MemberView> members) {}
 
     /** @param metadata for the protocol that the group uses */
-    record MemberView(
-            String id, @Nullable String instanceId, ClientProgram client, byte[] metadata, byte[] assignment) {}
+    record MemberView(String id, Joining said, byte[] metadata, byte[] assignment) {}
 
     private final Map<String, ClassicMember> members = new LinkedHashMap<>();
     private Phase phase = Phase.EMPTY;
@@ -112,8 +110,7 @@ final class ClassicGroup {
                 protocolType(),
                 phase == Phase.STABLE ? protocol : "",
                 members.values().stream()
-                        .map(one -> new MemberView(
-                                one.id, one.instanceId(), one.said.client(), one.metadata(protocol), one.assignment))
+                        .map(one -> new MemberView(one.id, one.said, one.metadata(protocol), one.assignment))
                         .toList());
     }
 

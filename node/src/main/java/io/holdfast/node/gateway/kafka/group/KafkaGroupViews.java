@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -103,14 +105,16 @@ public final class KafkaGroupViews {
             return CompletableFuture.completedFuture(group.setGroupState(view.state())
                     .setProtocolType(view.protocolType())
                     .setProtocolData(view.protocol())
-                    .setMembers(
-                            view.members().stream().map(KafkaGroupViews::member).toList()));
+                    .setMembers(view.members().stream()
+                            .flatMap(member -> visible(context, member).stream())
+                            .toList()));
         }
         return groups.describe(context, name).handle((found, failure) -> {
             if (failure == null) {
-                return group.setGroupState(found.getMembersCount() > 0 ? KafkaGroupAdmin.STABLE : KafkaGroupAdmin.EMPTY)
+                return group.setGroupState(
+                                found.getGroup().getMembers() > 0 ? KafkaGroupAdmin.STABLE : KafkaGroupAdmin.EMPTY)
                         .setProtocolType(KafkaGroupAdmin.CONSUMER)
-                        .setProtocolData(found.getMembersCount() > 0 ? ASSIGNOR : "")
+                        .setProtocolData(found.getGroup().getMembers() > 0 ? ASSIGNOR : "")
                         .setMembers(found.getMembersList().stream()
                                 .map(member -> member(member, found))
                                 .toList());
@@ -127,14 +131,21 @@ public final class KafkaGroupViews {
         });
     }
 
-    private static DescribedGroupMember member(ClassicGroup.MemberView member) {
-        return new DescribedGroupMember()
+    /** The bytes of a subscription and an assignment name topics, so only a caller who may see all of those gets them. */
+    private Optional<DescribedGroupMember> visible(RequestContext context, ClassicGroup.MemberView member) {
+        Set<String> topics = Objects.requireNonNullElse(member.said().topics(), Set.of());
+        if (!groups.maySeeMember(context, topics)) {
+            return Optional.empty();
+        }
+        DescribedGroupMember shown = new DescribedGroupMember()
                 .setMemberId(member.id())
-                .setGroupInstanceId(member.instanceId())
-                .setClientId(member.client().id())
-                .setClientHost(member.client().host())
-                .setMemberMetadata(member.metadata())
-                .setMemberAssignment(member.assignment());
+                .setGroupInstanceId(member.said().instanceId())
+                .setClientId(member.said().client().id())
+                .setClientHost(member.said().client().host());
+        if (groups.visibleTopics(context, topics).size() == topics.size()) {
+            shown.setMemberMetadata(member.metadata()).setMemberAssignment(member.assignment());
+        }
+        return Optional.of(shown);
     }
 
     private DescribedGroupMember member(ConsumerGroupMember member, DescribeConsumerGroupResponse group) {
@@ -201,7 +212,8 @@ public final class KafkaGroupViews {
             if (withOperations) {
                 group.setAuthorizedOperations(permissions.operations(context, ResourceType.RESOURCE_TYPE_GROUP, name));
             }
-            return group.setGroupState(found.getMembersCount() > 0 ? KafkaGroupAdmin.STABLE : KafkaGroupAdmin.EMPTY)
+            return group.setGroupState(
+                            found.getGroup().getMembers() > 0 ? KafkaGroupAdmin.STABLE : KafkaGroupAdmin.EMPTY)
                     .setAssignorName(ASSIGNOR)
                     .setMembers(found.getMembersList().stream()
                             .map(member -> newMember(member, found))

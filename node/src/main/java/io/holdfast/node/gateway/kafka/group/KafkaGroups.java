@@ -155,6 +155,25 @@ public final class KafkaGroups implements AutoCloseable {
         }
     }
 
+    /** The same for a request that adds or removes a member. */
+    private short refusalOfChange(RequestContext context, MethodDescriptor<?, ?> call, String group) {
+        short refusal = refusal(context, call, group);
+        if (refusal != KafkaErrors.NONE) {
+            return refusal;
+        }
+        try {
+            coordinated.admitAmong(context, call, () -> interestsOf(group));
+            return KafkaErrors.NONE;
+        } catch (Refusal e) {
+            return KafkaErrors.ofGroup(e);
+        }
+    }
+
+    private synchronized List<Interest> interestsOf(String name) {
+        ClassicGroup group = groups.get(name);
+        return group == null ? List.of() : group.interests().toList();
+    }
+
     public CompletableFuture<Coordinator> coordinator(RequestContext context, String group) {
         return coordinated.coordinator(context, group).handle((leader, failure) -> Coordinators.at(leader));
     }
@@ -163,7 +182,7 @@ public final class KafkaGroups implements AutoCloseable {
             RequestContext context, JoinGroupRequestData request, short version, String clientId) {
         String memberId = request.memberId();
 
-        short refusal = refusal(context, ConsumerGroupServiceGrpc.getHeartbeatMethod(), request.groupId());
+        short refusal = refusalOfChange(context, ConsumerGroupServiceGrpc.getHeartbeatMethod(), request.groupId());
         if (refusal == KafkaErrors.NONE && request.sessionTimeoutMs() > SESSION_MS_MAX) {
             refusal = KafkaErrors.INVALID_SESSION_TIMEOUT;
         }
@@ -297,7 +316,8 @@ public final class KafkaGroups implements AutoCloseable {
 
     public LeaveGroupResponseData leave(RequestContext context, LeaveGroupRequestData request, short version) {
         LeaveGroupResponseData response = new LeaveGroupResponseData();
-        short refusal = refusal(context, ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), request.groupId());
+        short refusal =
+                refusalOfChange(context, ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), request.groupId());
         if (refusal != KafkaErrors.NONE) {
             return response.setErrorCode(refusal);
         }

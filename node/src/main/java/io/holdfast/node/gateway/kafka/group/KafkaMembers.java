@@ -150,8 +150,8 @@ public final class KafkaMembers {
 
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> leave(
             RequestContext context, ConsumerGroupHeartbeatRequestData request, String member) {
-        members.invalidate(new Name(request.groupId(), member));
         return groups.leave(context, request.groupId(), member, request.memberEpoch() == LEAVES_FOR_A_WHILE)
+                .thenRun(() -> members.invalidate(new Name(request.groupId(), member)))
                 .thenApply(ok -> new ConsumerGroupHeartbeatResponseData()
                         .setMemberId(member)
                         .setMemberEpoch(request.memberEpoch() == LEAVES_FOR_A_WHILE ? LEAVES_FOR_A_WHILE : LEAVES));

@@ -12,8 +12,6 @@ import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.DescribeQueueGroupRequest;
-import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.ResourceType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +56,13 @@ public final class KafkaShareGroups {
             .weigher((Name name, Said said) -> 1 + said.topics.size())
             .build();
 
-    private record Name(String group, String member) {}
+    /** Clients choose their ids, so a member is also known by its user. */
+    private record Name(String group, String member, String user) {
+        static Name of(RequestContext context, ShareGroupHeartbeatRequestData request) {
+            return new Name(
+                    request.groupId(), request.memberId(), context.principal().name());
+        }
+    }
 
     /**
      * What a member said, and was told, last.
@@ -82,9 +86,7 @@ public final class KafkaShareGroups {
     public CompletableFuture<ShareGroupHeartbeatResponseData> heartbeat(
             RequestContext context, ShareGroupHeartbeatRequestData request, String clientId) {
         ShareGroupHeartbeatResponseData response = answer(context, request, clientId);
-        Said said = response.errorCode() == KafkaErrors.NONE
-                ? members.getIfPresent(new Name(request.groupId(), request.memberId()))
-                : null;
+        Said said = response.errorCode() == KafkaErrors.NONE ? members.getIfPresent(Name.of(context, request)) : null;
         if (said == null) {
             return CompletableFuture.completedFuture(response);
         }
@@ -118,7 +120,8 @@ public final class KafkaShareGroups {
             return response.setErrorCode(KafkaErrors.INVALID_REQUEST)
                     .setErrorMessage("use a client id of at most " + CLIENT_CHARACTERS_MAX + " characters");
         }
-        Name name = new Name(request.groupId(), request.memberId());
+        Name name = Name.of(context, request);
+
         if (request.memberEpoch() == LEAVES) {
             members.invalidate(name);
             return response.setMemberEpoch(LEAVES);
@@ -165,7 +168,11 @@ public final class KafkaShareGroups {
     public Map<String, String> list(RequestContext context) {
         Map<String, String> states = new HashMap<>();
         gateway.queues().list(context).forEach(queue -> states.put(queue.name(), EMPTY));
-        members.asMap().keySet().forEach(name -> states.put(name.group, STABLE));
+        members.asMap().forEach((name, said) -> {
+            if (gateway.groups().maySeeMember(context, said.topics)) {
+                states.put(name.group, STABLE);
+            }
+        });
         states.keySet().removeIf(group -> !isCoordinatedHere(group));
         return gateway.groups().visible(context, states);
     }
@@ -181,12 +188,12 @@ public final class KafkaShareGroups {
     /** Runs the steps for a caller who may see the group. */
     <T> CompletableFuture<T> asDescribe(
             RequestContext context, String group, Function<RequestContext, CompletableFuture<T>> steps) {
-        return gateway.operations()
-                .checked(
-                        context,
-                        QueueGroupServiceGrpc.getDescribeQueueGroupMethod(),
-                        DescribeQueueGroupRequest.newBuilder().setName(group).build(),
-                        steps);
+        try {
+            gateway.queues().admitView(context, group);
+            return steps.apply(context);
+        } catch (Refusal e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     public CompletableFuture<ShareGroupDescribeResponseData> describe(
@@ -212,7 +219,7 @@ public final class KafkaShareGroups {
         }
         List<Member> active = new ArrayList<>();
         members.asMap().forEach((name, said) -> {
-            if (name.group.equals(group)) {
+            if (name.group.equals(group) && gateway.groups().maySeeMember(context, said.topics)) {
                 active.add(member(context, name.member, said));
             }
         });
@@ -245,7 +252,7 @@ public final class KafkaShareGroups {
                 .setMemberEpoch(said.epoch)
                 .setClientId(said.client.id())
                 .setClientHost(said.client.host())
-                .setSubscribedTopicNames(said.topics)
+                .setSubscribedTopicNames(gateway.groups().visibleTopics(context, said.topics))
                 .setAssignment(new ShareGroupDescribeResponseData.Assignment().setTopicPartitions(topics));
     }
 }

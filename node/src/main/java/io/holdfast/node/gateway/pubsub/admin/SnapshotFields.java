@@ -7,16 +7,13 @@ import io.grpc.Status;
 import io.holdfast.node.gateway.pubsub.resource.PubSubErrors;
 import io.holdfast.node.gateway.pubsub.resource.ResourceName;
 import io.holdfast.node.gateway.pubsub.resource.ResourceName.Kind;
-import io.holdfast.record.ProjectNames;
+import io.holdfast.record.SnapshotName;
 import io.holdfast.v1.QueuePartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Translates the names and lifetimes of snapshots. In Holdfast a snapshot is {@code ID@PROJECT}, with {@code ~} for a colon of the project.
- * In the plain project it is the id alone.
- */
+/** Translates the names and lifetimes of snapshots. */
 final class SnapshotFields {
     private static final Duration LIFETIME_MAX = Duration.ofDays(7);
     private static final Duration LIFETIME_MIN = Duration.ofHours(1);
@@ -24,16 +21,13 @@ final class SnapshotFields {
     private SnapshotFields() {}
 
     static String ownName(ResourceName name) {
-        return name.project().equals(ProjectNames.PLAIN)
-                ? name.id()
-                : name.id() + "@" + name.project().replace(':', '~');
+        return new SnapshotName(name.project(), name.id()).toString();
     }
 
     /** Empty if no name of Pub/Sub leads to this snapshot. */
     static Optional<ResourceName> name(String ownName) {
-        String[] parts = ownName.split("@", 2);
-        String project = parts.length == 1 ? ProjectNames.PLAIN : parts[1].replace('~', ':');
-        return Optional.of(new ResourceName(project, Kind.SNAPSHOT, parts[0]))
+        SnapshotName parsed = SnapshotName.parse(ownName);
+        return Optional.of(new ResourceName(parsed.project(), Kind.SNAPSHOT, parsed.id()))
                 .filter(name -> name.isValid() && ownName(name).equals(ownName));
     }
 

@@ -170,22 +170,24 @@ public final class SubscriptionCalls {
 
     private CompletableFuture<QueueGroup> write(
             RequestContext context, ProjectSubscription before, QueueConfig config, SubscriptionEntry.Builder entry) {
-        if (!ProjectNames.group(entry.getProject(), entry.getId()).equals(before.group())) {
-            entry.setId(before.group()); // was TOPIC~GROUP
+        UpdateQueueGroupRequest.Builder update = UpdateQueueGroupRequest.newBuilder()
+                .setTopic(before.topic().name())
+                .setName(before.group())
+                .setExpectedVersion(before.version())
+                .setConfig(config)
+                .setUpdateMask(Requests.difference(before.config(), config));
+        if (ProjectNames.group(entry.getProject(), entry.getId()).equals(before.group())) {
+            update.setEntry(entry);
+        } else if (entry.build().equals(before.entry())) {
+            // The id is TOPIC~GROUP. Only one group with this name can store an entry, so none takes it needlessly.
+            update.getUpdateMaskBuilder().addPaths("paused"); // a mask must name a setting
+        } else {
+            update.setEntry(entry.setId(before.group()));
         }
         return operations
-                .call(
-                        context,
-                        QueueGroupServiceGrpc.getUpdateQueueGroupMethod(),
-                        UpdateQueueGroupRequest.newBuilder()
-                                .setTopic(before.topic().name())
-                                .setName(before.group())
-                                .setExpectedVersion(before.version())
-                                .setConfig(config)
-                                .setUpdateMask(Requests.difference(before.config(), config))
-                                .setEntry(entry)
-                                .build())
-                .thenApply(response -> response.getGroup());
+                .call(context, QueueGroupServiceGrpc.getUpdateQueueGroupMethod(), update.build())
+                .thenApply(response ->
+                        response.getGroup().toBuilder().setEntry(entry).build());
     }
 
     private CompletableFuture<Empty> modifyPush(RequestContext context, ModifyPushConfigRequest request) {
