@@ -1,9 +1,7 @@
 package io.holdfast.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.net.HostAndPort;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
@@ -11,29 +9,17 @@ import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.Struct;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.ResponseHeader;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -169,27 +155,8 @@ class KafkaVersionsIT extends HealthyCluster {
         }
     }
 
-    private static Socket login(String user) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(cluster.certificates().resolve("ca.crt"))) {
-            trusted.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        HostAndPort address = HostAndPort.fromString(cluster.kafkaAddress(1));
-        Socket socket = tls.getSocketFactory().createSocket(address.getHost(), address.getPort());
-        socket.setSoTimeout((int) RunningCluster.PATIENCE.toMillis());
-        socket.setTcpNoDelay(true);
-        call(socket, KafkaApi.SASL_HANDSHAKE, 1, Map.of("mechanism", "PLAIN"));
-        Struct login = new Struct(ApiKeys.SASL_AUTHENTICATE.messageType.requestSchemas()[0])
-                .set("auth_bytes", ByteBuffer.wrap(("\0" + user + "\0" + PASSWORD).getBytes(UTF_8)));
-        assertThat(KafkaSchemas.errors(exchange(socket, ApiKeys.SASL_AUTHENTICATE, (short) 0, login)))
-                .isEmpty();
-        return socket;
+    private static Socket login(String user) throws IOException {
+        return KafkaSchemas.login(cluster, user, PASSWORD);
     }
 
     private static Struct call(Socket socket, KafkaApi api, int version, Map<String, Object> more) throws IOException {
@@ -216,25 +183,10 @@ class KafkaVersionsIT extends HealthyCluster {
         values.put("endpoint_type", 1);
         values.putAll(more);
         ApiKeys key = ApiKeys.forId(api.key);
-        return exchange(
+        return KafkaSchemas.exchange(
                 socket,
                 key,
                 (short) version,
                 KafkaSchemas.request(key.messageType.requestSchemas()[version], values));
-    }
-
-    private static Struct exchange(Socket socket, ApiKeys key, short version, Struct request) throws IOException {
-        RequestHeader header = new RequestHeader(key, version, "client", 1);
-        ByteBuffer head = MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion())
-                .buffer();
-        int size = head.remaining() + request.sizeOf();
-        ByteBuffer frame =
-                ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(head);
-        request.writeTo(frame);
-        socket.getOutputStream().write(frame.array());
-        DataInputStream in = new DataInputStream(socket.getInputStream());
-        ByteBuffer response = ByteBuffer.wrap(in.readNBytes(in.readInt()));
-        ResponseHeader.parse(response, key.responseHeaderVersion(version));
-        return key.messageType.responseSchemas()[version].read(response);
     }
 }
