@@ -12,6 +12,7 @@ import com.rabbitmq.client.Delivery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -74,6 +75,32 @@ class TemporaryQueuesIT extends AmqpCluster {
             consumer.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
         }
         assertThat(publisher.waitForConfirms(PATIENCE.toMillis())).isTrue();
+        consumer.close();
+        awaitNothingLeft();
+    }
+
+    @Test
+    @Order(1)
+    void shouldFanOutALargeMessageWhoseCopiesWouldFitNeitherALinkNorANode() throws Exception {
+        Channel host = confirming(1);
+        host.exchangeDeclare("board", "fanout");
+        Channel consumer = confirming(3);
+        List<BlockingQueue<Delivery>> subscribers = new ArrayList<>();
+        for (int i = 0; i < 150; i++) {
+            String queue = declare(host);
+            host.queueBind(queue, "board", "");
+            subscribers.add(consume(consumer, queue, false));
+        }
+        byte[] body = new byte[950_000];
+        new Random(1).nextBytes(body);
+        Channel publisher = confirming(2);
+
+        publisher.basicPublish("board", "", null, body);
+
+        assertThat(publisher.waitForConfirms(PATIENCE.toMillis())).isTrue();
+        for (BlockingQueue<Delivery> subscriber : subscribers) {
+            assertThat(next(subscriber).getBody()).isEqualTo(body);
+        }
         consumer.close();
         awaitNothingLeft();
     }
