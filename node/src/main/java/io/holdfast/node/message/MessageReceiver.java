@@ -9,7 +9,8 @@ public interface MessageReceiver {
     /**
      * Takes messages in the order of their queue. The first call can come before the consumer's future has completed.
      *
-     * @return completes when the connection has room for more; no further message comes before that
+     * @return completes when the connection has room for more; no further message comes before that. The bodies count as memory
+     *     until then, so it must also complete if the consumer or the connection ends
      */
     CompletableFuture<?> receive(List<HeldMessage> messages);
 

@@ -142,18 +142,20 @@ final class Consumers {
         @Override
         public CompletableFuture<?> receive(List<HeldMessage> messages) {
             CompletableFuture<Void> next = new CompletableFuture<>();
-            peer.execute(() -> deliver(messages, next));
+            peer.connection().loop().execute(() -> {
+                deliver(messages);
+                peer.outbox().whenRoom().thenRun(() -> next.complete(null));
+            });
             return next;
         }
 
-        private void deliver(List<HeldMessage> messages, CompletableFuture<Void> next) {
-            if (hasEnded) {
+        private void deliver(List<HeldMessage> messages) {
+            if (hasEnded || !peer.connection().socket().channel().isActive()) {
                 return;
             }
             try {
                 announce();
                 deliveries.deliver(tag, messages, noAck);
-                peer.outbox().whenRoom().thenRun(() -> next.complete(null));
             } catch (RuntimeException e) {
                 fail.accept(AmqpErrors.of(e, AmqpMethod.BASIC_DELIVER));
             }

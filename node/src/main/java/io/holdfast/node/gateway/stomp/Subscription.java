@@ -108,7 +108,8 @@ final class Subscription implements MessageReceiver {
     CompletableFuture<Void> cancel() {
         CompletableFuture<Void> cancelled = consumer == null ? Answers.DONE : consumer.cancel();
         isStopped = true;
-        received.complete(null);
+        CompletableFuture<Void> last = received;
+        peer.connection().output().whenRoom().thenRun(() -> last.complete(null));
         return cancelled;
     }
 }

@@ -453,6 +453,18 @@ class AmqpConnectionTest {
     }
 
     @Test
+    void shouldLetTheQueueReleaseMessagesThatArriveAfterTheClose() {
+        open();
+        deliver("a");
+        socket.close();
+
+        CompletableFuture<?> room = broker.receiver.receive(List.of(broker.held("late", 5_000)));
+        socket.runPendingTasks();
+
+        assertThat(room).isDone();
+    }
+
+    @Test
     void shouldReadAcknowledgementsButTakeNoMoreMessagesWhileTheClientDoesNotRead() {
         open();
         deliver("a");
