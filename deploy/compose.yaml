@@ -10,6 +10,8 @@ name: holdfast
 x-node: &node
   image: ${HOLDFAST_IMAGE:-holdfast/node:local}
   restart: unless-stopped
+  # A node sizes its memory from this limit. Without one, each would count on the whole machine.
+  mem_limit: 2g
   # Longer than shutdown.timeout, in which a stopping node transfers its leaderships.
   stop_grace_period: 20s
   networks: [holdfast]

@@ -31,7 +31,8 @@ record() {
     HOLDFAST_NODE_ID=$i HOLDFAST_NODE_DATA_DIR=$work/data$i HOLDFAST_NODE_HOST=127.0.0.1 HOLDFAST_LISTEN_HOST=127.0.0.1 \
       HOLDFAST_LISTEN_API_PORT=$own HOLDFAST_LISTEN_RAFT_PORT=$((own + 1)) HOLDFAST_LISTEN_HTTP_PORT=$((own + 2)) \
       HOLDFAST_LISTEN_NODE_PORT=$((own + 3)) \
-      HOLDFAST_CLUSTER_INITIAL_NODES=$peers HOLDFAST_JAVA_OPTS=$([ $i != 1 ] || echo "-XX:AOTCacheOutput=$work/classes.aot") \
+      HOLDFAST_CLUSTER_INITIAL_NODES=$peers \
+      HOLDFAST_JAVA_OPTS="-Xms128m -Xmx512m $([ $i != 1 ] || echo "-XX:AOTCacheOutput=$work/classes.aot")" \
       "$home/holdfast" server >"$work/out$i" 2>&1 &
     nodes="$nodes $!"
   done

@@ -16,8 +16,9 @@ storage:
   # Empty: the default storage class of the Kubernetes cluster.
   className: ""
 
-# Heap and direct memory. Together with about 300 MiB more, they must fit into the memory limit below.
-javaOptions: -Xmx512m -XX:MaxDirectMemorySize=1g
+# Further options of Java. A node sizes its heap and direct memory from the memory limit below. If you set them here, such as
+# -Xmx512m -XX:MaxDirectMemorySize=1g, they must fit into that limit with 512 MiB more.
+javaOptions: ""
 
 resources:
   requests:

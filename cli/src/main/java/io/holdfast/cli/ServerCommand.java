@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.cli.log.PrintableMessage;
 import io.holdfast.node.Node;
+import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
         })
 final class ServerCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
+    private static final long HEAP_BYTES_MIN = 128 << 20;
 
     @Option(
             names = {"-c", "--config"},
@@ -58,6 +60,7 @@ final class ServerCommand implements Callable<Integer> {
                     .append(Printable.of(String.valueOf(config.values().get(setting))));
         }
         LOG.info(PrintableMessage.LINES, "holdfast {} starts with{}", Version.current(), effective);
+        checkHeap(Runtime.getRuntime().maxMemory());
         Node node = Node.start(config, Version.current(), ServerCommand::die);
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -66,6 +69,14 @@ final class ServerCommand implements Callable<Integer> {
         }));
         stopped.await();
         return 0;
+    }
+
+    /** Some collectors report a little less than the configured size. */
+    private static void checkHeap(long bytes) {
+        if (bytes < HEAP_BYTES_MIN * 7 / 8) {
+            throw new ConfigException("give the node more memory, or set HOLDFAST_JAVA_OPTS=-Xmx512m: its heap has "
+                    + (bytes >> 20) + " MiB, and it needs at least " + (HEAP_BYTES_MIN >> 20) + " MiB");
+        }
     }
 
     /** Ends the process without clean-up, because it can no longer trust what it writes to disk. */

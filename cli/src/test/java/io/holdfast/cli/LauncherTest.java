@@ -29,6 +29,8 @@ class LauncherTest {
         Files.writeString(java, """
                 #!/bin/sh
                 if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"' >&2; exit; fi
+                case $* in *PrintFlagsFinal*) echo "   size_t MaxHeapSize   = $((MIB * 262144))   {product}"; exit ;; esac
+                for argument; do echo "$argument"; done >"$SEEN/arguments"
                 for n in 0 1 2; do cp -P /proc/$$/fd/$n "$SEEN/$n"; done
                 echo "${LC_ALL:-}" >"$SEEN/locale"
                 """);
@@ -37,9 +39,13 @@ class LauncherTest {
 
     /** Returns a folder with a link for each stream, and a file with the locale. */
     private Path run(String redirections, Map<String, String> environment) throws Exception {
+        return launch("produce t " + redirections, environment);
+    }
+
+    private Path launch(String arguments, Map<String, String> environment) throws Exception {
         Path seen = Files.createTempDirectory(home, "seen");
-        ProcessBuilder shell =
-                new ProcessBuilder("sh", "-c", "exec sh " + home.resolve("holdfast") + " produce t " + redirections);
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec sh " + home.resolve("holdfast") + " " + arguments);
+        shell.environment().keySet().removeIf(name -> name.contains("JAVA_"));
         shell.environment().putAll(environment);
         shell.environment().put("JAVA_HOME", home.resolve("java").toString());
         shell.environment().put("SEEN", seen.toString());
@@ -67,5 +73,26 @@ class LauncherTest {
     void shouldUseUtf8WhateverTheLocaleSays(String locale) throws Exception {
         Path seen = run("", Map.of("LC_ALL", locale));
         assertThat(Files.readString(seen.resolve("locale"))).containsIgnoringCase("utf");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server, 1024, HOLDFAST_JAVA_OPTS, -Da=b, -Xmx384m -XX:MaxDirectMemorySize=256m",
+        "server, 2048, HOLDFAST_JAVA_OPTS, -Da=b, -Xmx512m -XX:MaxDirectMemorySize=1024m",
+        "server, 16384, HOLDFAST_JAVA_OPTS, -Da=b, -Xmx4096m -XX:MaxDirectMemorySize=8192m",
+        "server, 1000000, HOLDFAST_JAVA_OPTS, -Da=b, -Xmx16384m -XX:MaxDirectMemorySize=32768m",
+        "server, 4096, HOLDFAST_JAVA_OPTS, -Xmx3g, -XX:MaxDirectMemorySize=2048m -Xmx3g",
+        "server, 4096, JAVA_TOOL_OPTIONS, -XX:MaxRAMPercentage=40, -XX:MaxDirectMemorySize=2048m",
+        "server, 4096, JDK_JAVA_OPTIONS, -XX:MaxDirectMemorySize=1g, -Xmx1024m",
+        "dev, 16384, HOLDFAST_JAVA_OPTS, -Da=b, -Xmx512m -XX:MaxDirectMemorySize=2g"
+    })
+    void shouldSizeTheMemoryThatTheOperatorHasNotSet(
+            String command, String machineMib, String variable, String options, String sizes) throws Exception {
+        Path seen = launch(command, Map.of("MIB", machineMib, variable, options));
+
+        assertThat(Files.readAllLines(seen.resolve("arguments")))
+                .contains("-XX:OnOutOfMemoryError=kill -9 %p")
+                .filteredOn(option -> option.matches("-Xmx.*|-XX:MaxDirect.*"))
+                .containsExactly(sizes.split(" "));
     }
 }

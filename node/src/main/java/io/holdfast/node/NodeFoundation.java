@@ -3,6 +3,7 @@ package io.holdfast.node;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryKind;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
@@ -28,9 +29,13 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The parts of a node that need no cluster: its data directory, threads, certificates and ports. Immutable after the constructor. */
 final class NodeFoundation {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFoundation.class);
+
     final NodeConfig config;
     final Path data;
     final DataFormat format;
@@ -65,6 +70,12 @@ final class NodeFoundation {
         threads = steps.started("threads", new NodeThreads());
         memory = new MemoryBudget(Runtime.getRuntime().maxMemory(), DirectMemory.max(), threads.requests);
         MemoryGauges.register(figures, memory);
+        LOG.info(
+                "has {} MiB of heap and {} MiB of direct memory; its budget is {} MiB and {} MiB of them",
+                Runtime.getRuntime().maxMemory() >> 20,
+                DirectMemory.max() >> 20,
+                memory.bytesMax(MemoryKind.HEAP) >> 20,
+                memory.bytesMax(MemoryKind.DIRECT) >> 20);
         try (NativeFolder libraries = NativeFolder.of(data)) {
             NativeLibraries.loadAll(libraries.path());
             tables = steps.started("state tables", StateTables.open(data.resolve("state"), libraries.path()));

@@ -47,7 +47,8 @@ public final class HoldfastContainer extends GenericContainer<HoldfastContainer>
         withEnv("HOLDFAST_LISTEN_KAFKA_PORT", Integer.toString(kafkaPort));
         withEnv("HOLDFAST_NODE_HOST", LOCAL);
         withEnv("HOLDFAST_CLUSTER_INITIAL_NODES", "1@localhost:7403");
-        withEnv("HOLDFAST_JAVA_OPTS", "-Dholdfast.new-cluster=true"); // older images refuse cluster.form-after
+        // A property, because older images refuse cluster.form-after.
+        withEnv("HOLDFAST_JAVA_OPTS", "-Xms128m -Xmx512m -XX:MaxDirectMemorySize=2g -Dholdfast.new-cluster=true");
         waitingFor(Wait.forHttp("/health/ready").forPort(HTTP_PORT).withStartupTimeout(START));
     }
 

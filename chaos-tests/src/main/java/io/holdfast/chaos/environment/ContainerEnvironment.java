@@ -115,6 +115,7 @@ public final class ContainerEnvironment implements Environment {
                 .withFileSystemBind(dataDirectory(node).toString(), "/data", BindMode.READ_WRITE)
                 .withCreateContainerCmdModifier(create -> create.withIpv4Address(network.host(node)))
                 .withLogConsumer(frame -> log(node, frame))
+                .withEnv("HOLDFAST_JAVA_OPTS", "-Xms128m -Xmx512m -XX:MaxDirectMemorySize=2g")
                 .withCommand("server", "--config", CONFIG);
         String engine = System.getenv(ENGINE_VARIABLE);
         if (engine != null) { // nodes that are processes inherit it

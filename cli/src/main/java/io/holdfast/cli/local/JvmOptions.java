@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** JVM options of a node. The launcher script uses the same ones for {@code server}. */
+/** JVM options of a local node. The launcher script uses the same ones for {@code dev}, and with more memory for {@code server}. */
 final class JvmOptions {
     private static final int NATIVE_ACCESS_SINCE = 24;
 

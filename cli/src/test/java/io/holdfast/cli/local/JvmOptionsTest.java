@@ -16,6 +16,10 @@ class JvmOptionsTest {
     /** The launcher starts short commands with these, and never a node. */
     private static final List<String> OF_SHORT_COMMANDS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
+    /** The launcher asks Java for the memory of the machine with these. */
+    private static final List<String> OF_SIZING =
+            List.of("-XX:MinRAMPercentage=25", "-XX:MaxRAMPercentage=25", "-XX:+PrintFlagsFinal");
+
     @Test
     void shouldStartANodeAsTheLauncherDoes() throws IOException {
         String launcher = Files.readString(LAUNCHER);
@@ -31,7 +35,7 @@ class JvmOptionsTest {
                 .results()
                 .map(MatchResult::group)
                 .filter(option -> !option.contains("$") && !option.equals("-XX:+UseTransparentHugePages"))
-                .filter(option -> !OF_SHORT_COMMANDS.contains(option))
+                .filter(option -> !OF_SHORT_COMMANDS.contains(option) && !OF_SIZING.contains(option))
                 .toList();
 
         assertThat(tuned).isNotEmpty();

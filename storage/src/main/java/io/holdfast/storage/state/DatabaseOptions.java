@@ -9,16 +9,21 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WALRecoveryMode;
 
-/** How RocksDB stores the {@link StateTables}. These are native objects, which the database uses until it is closed. */
+/**
+ * How RocksDB stores the {@link StateTables}. These are native objects, which the database uses until it is closed. Outside
+ * the heap, it has one cache, two write buffers for each table, and the indexes of its open files.
+ */
 final class DatabaseOptions implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 4L << 20;
     /** For the table that every Raft entry may write to, not only checkpoints. */
     private static final long LARGE_WRITE_BUFFER_BYTES = 16L << 20;
 
     private static final long TOTAL_WAL_BYTES = 64L << 20;
+    private static final long CACHE_BYTES = 32L << 20;
     private static final double BLOOM_BITS_PER_KEY = 10;
 
     private final DBOptions database = new DBOptions()
@@ -34,11 +39,15 @@ final class DatabaseOptions implements AutoCloseable {
             .setMaxBackgroundJobs(2)
             .setMaxOpenFiles(64)
             .setMaxTotalWalSize(TOTAL_WAL_BYTES);
-    private final ColumnFamilyOptions family = new ColumnFamilyOptions().setWriteBufferSize(WRITE_BUFFER_BYTES);
+    private final LRUCache cache = new LRUCache(CACHE_BYTES);
+    private final ColumnFamilyOptions family = new ColumnFamilyOptions()
+            .setWriteBufferSize(WRITE_BUFFER_BYTES)
+            .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
     private final BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final ColumnFamilyOptions largeFamily = new ColumnFamilyOptions()
             .setWriteBufferSize(LARGE_WRITE_BUFFER_BYTES)
-            .setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
+            .setTableFormatConfig(
+                    new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
 
     DBOptions database() {
         return database;
@@ -60,6 +69,7 @@ final class DatabaseOptions implements AutoCloseable {
         family.close();
         largeFamily.close();
         filter.close();
+        cache.close();
         database.close();
     }
 }
