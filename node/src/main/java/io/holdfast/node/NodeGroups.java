@@ -2,6 +2,7 @@ package io.holdfast.node;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionComponents;
@@ -45,8 +46,6 @@ import java.util.function.IntFunction;
 
 /** The Raft groups of a node: its replica of the metadata, and its replicas of partitions. Immutable after the constructor. */
 final class NodeGroups {
-    /** Memory for decoded records of queue groups. */
-    private static final long RECORD_CACHE_BYTES = 64 << 20;
 
     final MetadataReplica metadata;
     final MetadataClient metadataClient;
@@ -86,7 +85,8 @@ final class NodeGroups {
                 base.data.resolve(DataParts.RAFT),
                 config.raft(),
                 hasChangedEngine || state.formedWith() == PartitionEngine.PARTITION_ENGINE_RATIS,
-                raftTls);
+                raftTls,
+                base.memory);
         steps.started("raft", raft);
         raft.refuse(base.identity::isRemoved);
         // Before the metadata group, whose elections would fill the log if a damaged journal ends the start.
@@ -121,7 +121,9 @@ final class NodeGroups {
                         config.segmentBytesMax(),
                         Math.min(1 << 20, config.limits().batchBytesMax()),
                         config.limits().partitionBytesInFlightMax(),
-                        config.limits().nodeBytesInFlightMax()));
+                        base.memory
+                                .share(MemoryUse.PROPOSALS)
+                                .limitTo(config.limits().nodeBytesInFlightMax())));
         Hibernation hibernation = new Hibernation(
                 activator -> new LocalReplicas(hosts, partitions, base.identity, state, config.openMax(), activator),
                 state,
@@ -159,6 +161,7 @@ final class NodeGroups {
                 state,
                 threads.reconciler);
         recoveries = new ReplicaRecoveries(hibernation.replicas(), hosts, partitions, base.identity, state);
+        steps.started("memory checks", new MemoryChecks(raft::checkMemory, state, base.memory.state(), threads.memory));
         hibernation.restore();
         raft.start();
         base.nodeOperations.serve(hibernation, engineMove.handOvers());
@@ -187,10 +190,11 @@ final class NodeGroups {
         return new PartitionComponents(
                 new QueueResources(
                         new ImagePolicies(state, gates),
-                        new RecordCache(RECORD_CACHE_BYTES),
+                        new RecordCache(base.memory.share(MemoryUse.RECORD_CACHE)),
                         threads.requests,
                         Timer.of(threads.timer)),
-                new ConsumerGroupResources(new ImageTopics(state), threads.requests, base.config.groupsPerShard()),
+                new ConsumerGroupResources(
+                        new ImageTopics(state), threads.requests, base.config.groupsPerShard(), base.memory.state()),
                 new ScheduleResources(
                         threads.requests,
                         System::currentTimeMillis,

@@ -35,6 +35,7 @@ final class NodeThreads implements AutoCloseable {
     final ScheduledExecutorService timer = timer("timer");
     final ScheduledExecutorService reconciler = timer("reconciler");
     final ScheduledExecutorService health = timer("health");
+    final ScheduledExecutorService memory = timer("memory");
 
     private static ExecutorService pool(String name, int threads) {
         return ThreadPools.upTo(threads, factory(name));
@@ -58,6 +59,7 @@ final class NodeThreads implements AutoCloseable {
 
     @Override
     public void close() {
+        memory.shutdownNow();
         health.shutdownNow();
         reconciler.shutdownNow();
         timer.shutdownNow();

@@ -66,6 +66,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                 MetadataImage.peer(base.identity.self()),
                 state.clusterId(),
                 JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
+                base.memory,
                 Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
                 (channel, address, port) -> {
                     if (tls != null) {

@@ -33,6 +33,11 @@ public interface ReplicatedTable {
      */
     void store(ComponentRows rows, Update checkpoint) throws IOException;
 
+    /** Roughly the heap that the table takes, if clients can make it grow. Called several times per second. */
+    default long heapBytes() {
+        return 0;
+    }
+
     /** Called when the update of the last {@link #store} is on disk. */
     default void checkpointStored() throws IOException {}
 

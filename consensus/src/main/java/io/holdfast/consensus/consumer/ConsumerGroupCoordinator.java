@@ -58,7 +58,7 @@ public final class ConsumerGroupCoordinator {
         executor = resources.executor();
         topics = resources.topics();
         groupsMax = resources.groupsMax();
-        commands = new GroupCommands(shard, executor, this::applied);
+        commands = new GroupCommands(shard, executor, resources.memory(), this::applied);
         sessions = new Sessions(shard);
         rebalancer = new Rebalancer(shard, topics, commands);
         views = new ConsumerGroupViews(shard, rates);

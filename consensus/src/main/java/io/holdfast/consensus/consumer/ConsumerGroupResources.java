@@ -1,5 +1,6 @@
 package io.holdfast.consensus.consumer;
 
+import io.holdfast.consensus.memory.StateMemory;
 import java.util.concurrent.Executor;
 
 /**
@@ -8,4 +9,4 @@ import java.util.concurrent.Executor;
  * @param executor makes decisions
  * @param groupsMax in one shard. Its leader checks this before it proposes a new group, so replicas can have different limits
  */
-public record ConsumerGroupResources(TopicSource topics, Executor executor, int groupsMax) {}
+public record ConsumerGroupResources(TopicSource topics, Executor executor, int groupsMax, StateMemory memory) {}

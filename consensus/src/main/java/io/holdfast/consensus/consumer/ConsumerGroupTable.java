@@ -44,6 +44,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
     /** Highest version of a deleted group. A new group continues from there, so it never repeats the ownership epochs of an earlier one. */
     private long deletedVersion;
 
+    private final GroupSizes sizes = new GroupSizes();
     private boolean isHeadDirty;
 
     private volatile int size;
@@ -70,14 +71,14 @@ public final class ConsumerGroupTable implements ReplicatedTable {
             if (state == null) {
                 states.put(name, new ConsumerGroupState(name, operation.getCreate(), deletedVersion, entry.nowMs()));
                 size = states.size();
-                dirty.add(name);
+                changed(name);
             }
             return result.setExists(state != null).build();
         }
         if (state == null) {
             return result.setUnknownGroup(true).build();
         }
-        dirty.add(name);
+        changed(name);
         switch (operation.getOperationCase()) {
             case JOIN -> state.join(operation.getJoin(), result);
             case REPORT -> state.report(operation.getReport());
@@ -131,7 +132,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
             ConsumerGroupState state = states.get(name);
             if (state != null) {
                 state.end(end);
-                dirty.add(name);
+                changed(name);
                 noteStaged(state);
             }
         }
@@ -143,8 +144,18 @@ public final class ConsumerGroupTable implements ReplicatedTable {
                 states.values().stream().mapToLong(ConsumerGroupState::version).reduce(deletedVersion, Math::max);
         deletedVersion = recovery.ahead(highest, SKIPPED_VERSIONS);
         states.values().forEach(state -> state.restartAt(deletedVersion));
-        dirty.addAll(states.keySet());
+        states.keySet().forEach(this::changed);
         isHeadDirty = true;
+    }
+
+    private void changed(String name) {
+        dirty.add(name);
+        sizes.changed(name);
+    }
+
+    @Override
+    public long heapBytes() {
+        return sizes.total(states);
     }
 
     private void noteStaged(ConsumerGroupState state) {
@@ -183,6 +194,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
         ConsumerGroupTable table = new ConsumerGroupTable();
         rows.forEach(row -> table.states.put(row.getName(), ConsumerGroupState.of(row)));
         table.states.values().forEach(table::noteStaged);
+        table.states.keySet().forEach(table.sizes::changed);
         table.size = table.states.size();
         return table;
     }

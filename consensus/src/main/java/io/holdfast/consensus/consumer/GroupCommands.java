@@ -2,6 +2,8 @@ package io.holdfast.consensus.consumer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.CommandQueue;
+import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.internal.v1.ConsumerGroupCommand;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupReply;
@@ -25,6 +27,7 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
             new CommandQueue.Limit(50_000, "slow down: too many changes of consumer groups are waiting");
 
     private final GroupShard shard;
+    private final StateMemory memory;
     private final Consumer<Set<String>> onApplied;
     private final CommandQueue<Change, ConsumerGroupReply> changes;
 
@@ -35,8 +38,9 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
             implements CommandQueue.Request {}
 
     /** @param onApplied receives, on the executor, the groups that a command has changed */
-    GroupCommands(GroupShard shard, Executor executor, Consumer<Set<String>> onApplied) {
+    GroupCommands(GroupShard shard, Executor executor, StateMemory memory, Consumer<Set<String>> onApplied) {
         this.shard = shard;
+        this.memory = memory;
         this.onApplied = onApplied;
         changes = new CommandQueue<>(
                 LIMIT,
@@ -98,6 +102,11 @@ final class GroupCommands implements CommandQueue.Decider<GroupCommands.Change, 
                 ConsumerGroupOperation operation;
                 try {
                     operation = change.operation().apply(table);
+                    if (operation != null) {
+                        memory.grow(
+                                StateKind.CONSUMER_GROUPS,
+                                GroupSizes.growth(table.state(operation.getGroup()), operation));
+                    }
                 } catch (Refusal refusal) { // only this change fails
                     change.result().completeExceptionally(refusal);
                     continue;

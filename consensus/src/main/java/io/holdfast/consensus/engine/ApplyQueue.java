@@ -31,6 +31,7 @@ final class ApplyQueue {
     private final ApplyTurns turns = new ApplyTurns();
 
     private long addedBytes;
+    private long waitingBytesMax = WAITING_BYTES_MAX;
 
     private record Portion(Runnable work, long bytes, Runnable afterwards) {}
 
@@ -48,7 +49,7 @@ final class ApplyQueue {
      * @param isUrgent whether the partition accepts nothing until the portion is applied
      */
     boolean admits(Runnable again, long bytes, boolean isUrgent) {
-        return turns.admits(again, bytes, isUrgent, WAITING_BYTES_MAX - waitingBytes.get());
+        return turns.admits(again, bytes, isUrgent, waitingBytesMax - waitingBytes.get());
     }
 
     /**
@@ -90,6 +91,15 @@ final class ApplyQueue {
         for (Runnable next = done.poll(); next != null; next = done.poll()) {
             next.run();
         }
-        turns.admitNext(WAITING_BYTES_MAX - waitingBytes.get());
+        turns.admitNext(waitingBytesMax - waitingBytes.get());
+    }
+
+    long waitingBytes() {
+        return waitingBytes.get();
+    }
+
+    /** An empty queue admits a portion in any case. */
+    void holdAtMost(long bytes) {
+        waitingBytesMax = Math.max(1, Math.min(WAITING_BYTES_MAX, bytes));
     }
 }

@@ -54,6 +54,7 @@ final class GroupLoop implements Closeable {
     }
 
     private final Journal journal;
+    private final LoopMemory memory;
     private final Timing timing;
     private final NodeLinks links;
     /** Does what is due once a second. */
@@ -86,6 +87,7 @@ final class GroupLoop implements Closeable {
     /** @param callers applies entries, and runs what follows the results of requests */
     GroupLoop(
             Journal journal,
+            LoopMemory memory,
             Timing timing,
             NodeLinks links,
             SmallPortions smallPortions,
@@ -93,6 +95,7 @@ final class GroupLoop implements Closeable {
             Consumer<IOException> onDiskFailure,
             Executor callers) {
         this.journal = journal;
+        this.memory = memory;
         this.timing = timing;
         this.links = links;
         this.smallPortions = smallPortions;
@@ -330,6 +333,7 @@ final class GroupLoop implements Closeable {
             open.forEach(OpenGroup::stop);
             smallPortions.handOverAll();
             applyQueue.start();
+            memory.release();
             hasEnded = true;
             runRemaining();
         }
@@ -345,7 +349,9 @@ final class GroupLoop implements Closeable {
         if (nowMs >= upkeepAtMs && journal.unflushedBytes() == 0) { // it may flush, and nobody must wait for that
             upkeepAtMs = nowMs + 1_000;
             upkeep.run();
+            memory.countIndex();
         }
+        memory.countEntries(applyQueue);
         boolean isBusy = !touched.isEmpty() || !afterFlush.isEmpty();
         links.sockets().poll(isBusy ? 0 : tickAtMs - System.nanoTime() / 1_000_000, tasks::isEmpty);
         nowMs = System.nanoTime() / 1_000_000;

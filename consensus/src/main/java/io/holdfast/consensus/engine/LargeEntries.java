@@ -28,6 +28,8 @@ final class LargeEntries {
     /** For the loop. */
     private long heldBytes;
 
+    private long heldBytesMax = HELD_BYTES_MAX;
+
     /** @param threads store the payloads. They must not be interrupted */
     LargeEntries(int payloadBytesMin, Executor threads) {
         this.payloadBytesMin = payloadBytesMin;
@@ -71,6 +73,14 @@ final class LargeEntries {
     }
 
     boolean holdsTooMuch() {
-        return heldBytes > HELD_BYTES_MAX;
+        return heldBytes > heldBytesMax;
+    }
+
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    void holdAtMost(long bytes) {
+        heldBytesMax = Math.min(HELD_BYTES_MAX, bytes);
     }
 }

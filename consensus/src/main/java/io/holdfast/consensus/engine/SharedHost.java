@@ -70,7 +70,14 @@ final class SharedHost implements GroupHost, Closeable {
                 .forEach(large::add);
         this.links = new NodeLinks(self, setup.clusterId(), loops.nodes(), setup.opener());
         this.loop = new GroupLoop(
-                journal, setup.timing(), links, loops.newSmallPortions(), this::keepUp, setup.onDiskFailure(), workers);
+                journal,
+                new LoopMemory(setup.memory(), journal, large),
+                setup.timing(),
+                links,
+                loops.newSmallPortions(),
+                this::keepUp,
+                setup.onDiskFailure(),
+                workers);
         loop.start();
     }
 

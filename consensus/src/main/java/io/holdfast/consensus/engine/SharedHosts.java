@@ -2,6 +2,7 @@ package io.holdfast.consensus.engine;
 
 import com.google.common.io.Closer;
 import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
@@ -40,6 +41,7 @@ public final class SharedHosts implements GroupHost, Closeable {
             Peer self,
             String clusterId,
             JournalSettings journal,
+            MemoryBudget memory,
             Timing timing,
             LinkOpener opener,
             Consumer<IOException> onDiskFailure) {}

@@ -16,6 +16,11 @@ final class CommonMemory {
         return Math.max(0, free.get());
     }
 
+    /** What was borrowed beyond its size. */
+    long debt() {
+        return Math.max(0, -free.get());
+    }
+
     boolean tryBorrow(long bytes) {
         if (bytes == 0 || free.getAndUpdate(left -> left < bytes ? left : left - bytes) >= bytes) {
             return true;

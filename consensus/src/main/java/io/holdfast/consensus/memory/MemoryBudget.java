@@ -17,6 +17,7 @@ public final class MemoryBudget {
 
     private final Map<MemoryKind, Long> sizes;
     private final Map<MemoryUse, MemoryShare> shares = new EnumMap<>(MemoryUse.class);
+    private final StateMemory state;
 
     /**
      * @param heapBytes the JVM's limit, as is {@code directBytes}
@@ -26,6 +27,13 @@ public final class MemoryBudget {
         sizes = Map.of(
                 MemoryKind.HEAP, heapBytes / 8 * BUDGET_EIGHTHS, MemoryKind.DIRECT, directBytes / 8 * BUDGET_EIGHTHS);
         sizes.forEach((kind, bytes) -> divide(kind, bytes, executor));
+        state = new StateMemory(share(MemoryUse.STATE));
+    }
+
+    /** For a part that runs without a node. It assumes as much direct memory as heap. */
+    public static MemoryBudget ofThisHeap() {
+        long bytes = Runtime.getRuntime().maxMemory();
+        return new MemoryBudget(bytes, bytes, Runnable::run);
     }
 
     private void divide(MemoryKind kind, long bytes, Executor executor) {
@@ -46,6 +54,11 @@ public final class MemoryBudget {
 
     public MemoryShare share(MemoryUse use) {
         return Objects.requireNonNull(shares.get(use));
+    }
+
+    /** The only user of the share {@link MemoryUse#STATE}. */
+    public StateMemory state() {
+        return state;
     }
 
     /** What all shares of a kind may use together. */

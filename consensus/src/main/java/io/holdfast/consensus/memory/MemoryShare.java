@@ -90,6 +90,12 @@ public final class MemoryShare {
         }
     }
 
+    /** What it uses beyond its limit, or has borrowed from a common part that is overdrawn. */
+    long excess() {
+        long now = used.get();
+        return Math.max(now - bytesMax, Math.min(borrowedAt(now), common.debt()));
+    }
+
     /** What it can have whatever the other shares use. */
     public long guaranteedBytes() {
         return Math.min(guaranteedBytes, bytesMax);
@@ -110,6 +116,10 @@ public final class MemoryShare {
      */
     public void onShortage(Runnable task) {
         reclaimers.add(task);
+    }
+
+    void countShortage() {
+        shortages.increment();
     }
 
     void reclaimIfBorrowing() {

@@ -40,11 +40,14 @@ public enum MemoryUse {
     /** Records that queue groups have read. */
     RECORD_CACHE(MemoryKind.HEAP, 2, 20),
 
-    /** Entries of Raft logs. */
+    /** Entries of Raft logs that are not applied yet. */
     RAFT_CACHE(MemoryKind.HEAP, 3, 20),
 
+    /** The term and the place of each entry that a Raft log keeps on disk. */
+    RAFT_INDEX(MemoryKind.HEAP, 1, 15),
+
     /** Replicated state, which a replica cannot refuse. */
-    STATE(MemoryKind.HEAP, 0, 100),
+    STATE(MemoryKind.HEAP, 0, 50),
 
     /** Buffers from which sockets send records without a copy. */
     READ_BUFFERS(MemoryKind.DIRECT, 5, 20),

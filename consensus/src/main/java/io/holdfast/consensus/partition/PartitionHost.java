@@ -2,7 +2,7 @@ package io.holdfast.consensus.partition;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.proposal.ByteBudget;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.proposal.EntryEncoder;
 import io.holdfast.consensus.proposal.EntryPacing;
 import io.holdfast.consensus.raft.CheckpointSource;
@@ -53,7 +53,7 @@ public final class PartitionHost {
     private final LongSupplier clockMs;
     private final PartitionComponents components;
     private final PartitionSettings settings;
-    private final ByteBudget nodeBudget;
+    private final MemoryShare nodeBudget;
     private final DamagedLogs damagedLogs;
     private final Tuning forOwnLogs;
     private final Tuning forSharedLog;
@@ -91,7 +91,7 @@ public final class PartitionHost {
         this.addressOf = addressOf;
         this.clockMs = clockMs;
         this.settings = settings;
-        this.nodeBudget = new ByteBudget(settings.nodeBytesInFlightMax());
+        this.nodeBudget = settings.proposals();
         this.forOwnLogs = new Tuning(
                 new LogSettings(settings.segmentBytesMax(), new WriteBuffers(0)),
                 EntryPacing.ofThisMachine(Timer.of(timer)));
@@ -102,7 +102,7 @@ public final class PartitionHost {
         this.damagedLogs = new DamagedLogs(folder.resolveSibling("damaged"), clockMs);
     }
 
-    public ByteBudget nodeBudget() {
+    public MemoryShare nodeBudget() {
         return nodeBudget;
     }
 
@@ -146,7 +146,7 @@ public final class PartitionHost {
                         tuning(groups.hasSharedLog()).pacing,
                         new EntryEncoder(clockMs, System::nanoTime, groups.hasSharedLog()),
                         settings.entryBytesMax(),
-                        new ByteBudget(settings.partitionBytesInFlightMax()),
+                        MemoryShare.of(settings.partitionBytesInFlightMax()),
                         nodeBudget),
                 components,
                 reason -> listener.onDamage(group, reason));
@@ -321,8 +321,8 @@ public final class PartitionHost {
      * @param segmentBytesMax size at which a segment is closed
      * @param entryBytesMax most batch bytes in one Raft entry
      * @param partitionBytesInFlightMax most batch bytes per partition that are accepted but not yet answered
-     * @param nodeBytesInFlightMax the same limit for all partitions of the node together
+     * @param proposals limits these bytes for all partitions of the node together
      */
     public record PartitionSettings(
-            long segmentBytesMax, int entryBytesMax, long partitionBytesInFlightMax, long nodeBytesInFlightMax) {}
+            long segmentBytesMax, int entryBytesMax, long partitionBytesInFlightMax, MemoryShare proposals) {}
 }

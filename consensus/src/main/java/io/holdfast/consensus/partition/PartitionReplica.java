@@ -451,4 +451,10 @@ public final class PartitionReplica implements Replica {
             throw log.reported(e);
         }
     }
+
+    /** Null if the replica is closed. */
+    @Nullable
+    PartitionMachine openMachine() {
+        return lifecycle.machine();
+    }
 }

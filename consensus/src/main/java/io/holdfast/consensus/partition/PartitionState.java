@@ -8,11 +8,15 @@ import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
+import io.holdfast.consensus.consumer.ConsumerGroupTable;
 import io.holdfast.consensus.dedup.DedupTable;
+import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.schedule.ScheduleTable;
+import io.holdfast.consensus.session.SessionTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
+import io.holdfast.consensus.transaction.coordinator.TransactionTable;
 import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchReply;
@@ -35,6 +39,7 @@ import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +52,13 @@ import java.util.Map;
 final class PartitionState {
     /** About a hundred operations. */
     private static final int QUICK_COMMAND_BYTES_MAX = 4 << 10;
+
+    private static final Map<Integer, StateKind> KINDS = Map.of(
+            ProducerTable.TYPE.id(), StateKind.PRODUCERS,
+            QueueTable.TYPE.id(), StateKind.QUEUE_GROUPS,
+            ConsumerGroupTable.TYPE.id(), StateKind.CONSUMER_GROUPS,
+            SessionTable.TYPE.id(), StateKind.SESSIONS,
+            TransactionTable.TYPE.id(), StateKind.TRANSACTIONS);
 
     private final CheckpointRows rows;
     private final long rowsGeneration;
@@ -316,6 +328,14 @@ final class PartitionState {
     /** The end of the log for readers of committed records. */
     long stableOffset(long logEnd) {
         return transactions.stableOffset(logEnd);
+    }
+
+    /** Roughly the heap that the tables take. */
+    Map<StateKind, Long> heapBytes() {
+        Map<StateKind, Long> bytes = new EnumMap<>(StateKind.class);
+        tables.forEach(
+                (id, table) -> bytes.merge(KINDS.getOrDefault(id, StateKind.OTHER), table.heapBytes(), Long::sum));
+        return bytes;
     }
 
     /** The table of a component. */

@@ -1,10 +1,10 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.BatchReplies;
-import io.holdfast.consensus.proposal.ByteBudget;
 import io.holdfast.consensus.proposal.EntryBatcher;
 import io.holdfast.consensus.proposal.EntryEncoder;
 import io.holdfast.consensus.proposal.EntryPacing;
@@ -41,8 +41,8 @@ public final class ReplicaWrites {
             EntryPacing pacing,
             EntryEncoder encoder,
             int entryBytesMax,
-            ByteBudget partitionBudget,
-            ByteBudget nodeBudget) {}
+            MemoryShare partitionBudget,
+            MemoryShare nodeBudget) {}
 
     ReplicaWrites(PartitionReplica replica, PartitionReplica.Activator activator, Resources resources) {
         this.replica = replica;

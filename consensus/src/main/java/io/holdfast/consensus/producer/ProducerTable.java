@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotent producers of a partition: the next sequence that each must send, and the offsets of its last batches. Replicated state:
- * only the apply thread changes it, and checkpoints store it. Only {@link #nextSequence} is thread-safe.
+ * only the apply thread changes it, and checkpoints store it. Only {@link #nextSequence} and {@link #size} are thread-safe.
  *
  * <p>It differs from Kafka in two points. If the first records of a batch are already stored, the remaining ones are appended, so that
  * clients may divide their records into other batches when they retry. An unknown producer must start at sequence 0, unless its
@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProducerTable implements ReplicatedTable {
     public static final TableType<ProducerTable> TYPE = new TableType<>(1, ProducerTable::load);
+
+    private static final int PRODUCER_HEAP_BYTES = 270;
+    private static final int BATCH_HEAP_BYTES = 70;
 
     /** Batches remembered per producer, to answer duplicates with their first offset. Clients have at most this many batches in flight. */
     static final int RECENT_BATCHES = 64;
@@ -312,5 +315,14 @@ public final class ProducerTable implements ReplicatedTable {
             rows.put(checkpoint, rows.keyOf(producerId), row(producerId));
         }
         dirty.clear();
+    }
+
+    @Override
+    public long heapBytes() {
+        long batches = 0;
+        for (State state : states.values()) {
+            batches += state.recent.size();
+        }
+        return (long) states.size() * PRODUCER_HEAP_BYTES + batches * BATCH_HEAP_BYTES;
     }
 }

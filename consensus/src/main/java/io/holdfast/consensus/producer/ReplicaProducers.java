@@ -10,6 +10,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** The idempotent producers that a partition's replica knows. Any thread. */
 public final class ReplicaProducers implements ReplicaComponent {
+    /** A shortage of memory leaves a partition at least so many producers. */
+    private static final int KEPT_MIN = 100;
+
     private final Replica replica;
 
     public ReplicaProducers(Replica replica) {
@@ -49,6 +52,14 @@ public final class ReplicaProducers implements ReplicaComponent {
                 replica.ask(ProducerTable.TYPE, table -> table.evictable(replica.nowMs(), idleMs, namedIdleMs, cap));
         if (evictable.getProducerIdsCount() > 0) {
             replica.proposeQuietly(ProducerTable.TYPE, evictable);
+        }
+    }
+
+    /** Removes the longest idle eighth of the producers, to free memory. Does nothing unless this replica leads. */
+    public void evictSome() {
+        long count = replica.isOpen() ? replica.number(ProducerTable.TYPE, ProducerTable::size) : 0;
+        if (count > KEPT_MIN) {
+            evict(Long.MAX_VALUE, Long.MAX_VALUE, (int) Math.max(KEPT_MIN, count - count / 8));
         }
     }
 }

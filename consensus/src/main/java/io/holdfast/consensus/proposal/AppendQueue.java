@@ -1,6 +1,7 @@
 package io.holdfast.consensus.proposal;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class AppendQueue {
     private static final Duration RETRY_AFTER = Duration.ofMillis(20);
 
-    private final ByteBudget partitionBudget;
-    private final ByteBudget nodeBudget;
+    private final MemoryShare partitionBudget;
+    private final MemoryShare nodeBudget;
     private final Deque<Pending> waiting = new ArrayDeque<>();
     private long bytesWaiting;
 
@@ -32,7 +33,7 @@ final class AppendQueue {
      */
     record Pending(BatchAppend append, int bytes, int entryBytes, CompletableFuture<AppendResult> result) {}
 
-    AppendQueue(ByteBudget partitionBudget, ByteBudget nodeBudget) {
+    AppendQueue(MemoryShare partitionBudget, MemoryShare nodeBudget) {
         this.partitionBudget = partitionBudget;
         this.nodeBudget = nodeBudget;
     }
@@ -44,14 +45,14 @@ final class AppendQueue {
     CompletableFuture<AppendResult> offer(List<BatchAppend> parts) {
         int bytes = BatchAppend.bytes(parts);
         if (parts.get(0).terms().isAdmitted()) {
-            partitionBudget.acquire(bytes);
-            nodeBudget.acquire(bytes);
+            partitionBudget.take(bytes);
+            nodeBudget.take(bytes);
             return add(parts, bytes);
         }
-        if (!partitionBudget.tryAcquire(bytes)) {
+        if (!partitionBudget.tryTake(bytes)) {
             return refuse("the partition has too many bytes in flight: slow down and send it again");
         }
-        if (!nodeBudget.tryAcquire(bytes)) {
+        if (!nodeBudget.tryTake(bytes)) {
             partitionBudget.release(bytes);
             return refuse("the node has too many bytes in flight: slow down and send it again");
         }

@@ -8,6 +8,7 @@ import io.holdfast.consensus.component.CommandSource;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.Proposal;
 import io.holdfast.consensus.component.TableType;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.proposal.AppendQueue.Pending;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.internal.v1.PartitionReply;
@@ -72,8 +73,8 @@ public final class EntryBatcher implements EntryProposer {
             RaftProposer raft,
             EntryPacing pacing,
             int entryBytesMax,
-            ByteBudget partitionBudget,
-            ByteBudget nodeBudget,
+            MemoryShare partitionBudget,
+            MemoryShare nodeBudget,
             EntryEncoder encoder) {
         this.raft = raft;
         this.pacing = pacing;

@@ -22,6 +22,8 @@ final class Candidates {
      */
     static final int RUNS_MAX = 200_000;
 
+    private static final int RUNS_MAX_IN_SHORTAGE = 1_000;
+
     /** Least number of records examined, because some may be expired or removed. */
     private static final int EXPIRED_RECORDS = 1000;
 
@@ -113,7 +115,7 @@ final class Candidates {
 
     private static void addUntouched(
             QueueState state, long max, long endOfLog, Matches matches, List<StatusRange> candidates) {
-        if (state.runs().size() >= RUNS_MAX) {
+        if (state.runs().size() >= runsMax(state)) {
             return;
         }
         long left = max;
@@ -215,5 +217,9 @@ final class Candidates {
             }
         }
         return ranges.get(from).status();
+    }
+
+    static int runsMax(QueueState state) {
+        return state.isMemoryShort() ? RUNS_MAX_IN_SHORTAGE : RUNS_MAX;
     }
 }

@@ -54,7 +54,7 @@ final class Deadlines {
             spans.removeIf(span -> Backlog.unsettled(state, span.from, span.to).isEmpty());
         }
         // Each record that expires behind one that stays adds ranges to the state, whose size is limited.
-        boolean isCrowded = state.runs().size() >= Candidates.RUNS_MAX / 2;
+        boolean isCrowded = state.runs().size() >= Candidates.runsMax(state) / 2;
         return Math.min(endOfLog, state.next() + (isCrowded ? 0 : LOOK_AHEAD_RECORDS));
     }
 

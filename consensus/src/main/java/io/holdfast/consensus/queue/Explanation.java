@@ -161,7 +161,7 @@ final class Explanation {
     private static void whyNothingNew(
             QueueState state, @Nullable QueuePolicy policy, long undelivered, ExplainRecordResponse.Builder answer) {
         StatusMap runs = state.runs();
-        if (runs.size() >= Candidates.RUNS_MAX) {
+        if (runs.size() >= Candidates.runsMax(state)) {
             answer.addExplanation(
                     "The group has settled too many records out of order in this partition, and gets no new"
                             + " ones until the oldest of the others are settled. The first of them is record "

@@ -114,7 +114,7 @@ final class PriorityIndex {
 
     /** Each record that is delivered out of order adds ranges to the state, whose size is limited. */
     private static long horizon(QueueState state, long endOfLog) {
-        if (state.runs().size() < Candidates.RUNS_MAX) {
+        if (state.runs().size() < Candidates.runsMax(state)) {
             return endOfLog;
         }
         long first =

@@ -1,7 +1,7 @@
 package io.holdfast.consensus.queue;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import io.holdfast.consensus.memory.BudgetedCache;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordHeader;
@@ -33,7 +33,7 @@ public final class RecordCache {
     private static final int LARGE_RECORDS_HELD_MAX = 4;
 
     private final Semaphore largeRecords = new Semaphore(LARGE_RECORDS_HELD_MAX);
-    private final Cache<Key, Batch> batches;
+    private final BudgetedCache<Key, Batch> batches;
 
     private record Key(Object partition, long firstOffset) {}
 
@@ -62,12 +62,8 @@ public final class RecordCache {
     /** A record and its append time. */
     record Found(LogRecord record, long appendMs) {}
 
-    public RecordCache(long bytesMax) {
-        batches = CacheBuilder.newBuilder()
-                .maximumWeight(bytesMax)
-                .<Key, Batch>weigher((key, batch) -> batch.bytes())
-                .concurrencyLevel(1)
-                .build();
+    public RecordCache(MemoryShare share) {
+        batches = new BudgetedCache<>(share, Batch::bytes);
     }
 
     /** Reads whole batches from an offset on; at least one if there is one. */
@@ -138,7 +134,7 @@ public final class RecordCache {
             Map.Entry<Long, Long> extent = extents.floorEntry(offset);
             return extent == null || extent.getValue() <= offset
                     ? null
-                    : cache.batches.getIfPresent(new Key(this, extent.getKey()));
+                    : cache.batches.get(new Key(this, extent.getKey()));
         }
 
         private @Nullable Batch load(long offset) {
@@ -172,13 +168,13 @@ public final class RecordCache {
             for (Map.Entry<Long, Long> first = extents.firstEntry();
                     first != null && first.getValue() <= offset;
                     first = extents.firstEntry()) {
-                cache.batches.invalidate(new Key(this, first.getKey()));
+                cache.batches.remove(new Key(this, first.getKey()));
                 extents.pollFirstEntry();
             }
         }
 
         synchronized void forget() {
-            extents.keySet().forEach(first -> cache.batches.invalidate(new Key(this, first)));
+            extents.keySet().forEach(first -> cache.batches.remove(new Key(this, first)));
             extents.clear();
             last.clear();
         }

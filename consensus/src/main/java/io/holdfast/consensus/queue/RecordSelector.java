@@ -101,7 +101,7 @@ final class RecordSelector {
                 || policy.isExclusive()
                 || policy.isPrioritized()
                 || policy.paused()
-                || state.runs().size() >= Candidates.RUNS_MAX
+                || state.runs().size() >= Candidates.runsMax(state)
                 || state.dead().pendingCount() > DEAD_PENDING_MAX) {
             return 0;
         }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -29,6 +30,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
@@ -52,6 +54,7 @@ public final class RatisMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisMachine.class);
 
     private final GroupMachine machine;
+    private final UnappliedEntries unapplied;
     /** The leader's request to copy a checkpoint. Set until the copy has failed or a leader has asked for its result. */
     private volatile @Nullable TermIndex toldToInstall;
 
@@ -59,8 +62,12 @@ public final class RatisMachine extends BaseStateMachine {
     private volatile @Nullable FlushedMark flushed;
     private volatile @Nullable RaftStorage files;
 
-    public RatisMachine(GroupMachine machine) {
+    /** Null while Ratis caches the applied entries. */
+    private volatile @Nullable RaftLogBase uncachedLog;
+
+    public RatisMachine(GroupMachine machine, UnappliedEntries unapplied) {
         this.machine = machine;
+        this.unapplied = unapplied;
     }
 
     public static RatisMachine of(RaftServer.Division division) {
@@ -69,6 +76,16 @@ public final class RatisMachine extends BaseStateMachine {
 
     public GroupMachine machine() {
         return machine;
+    }
+
+    public UnappliedEntries unapplied() {
+        return unapplied;
+    }
+
+    /** Keeps only new entries in memory, until they are applied. Call it before the group accepts messages. */
+    public void stopCaching(RaftLogBase log) {
+        uncachedLog = log;
+        FileEntries.forgetFlushed(log);
     }
 
     /** The first entry in the log of the leader that requested a checkpoint copy; null after a leader has asked for the result. */
@@ -133,6 +150,7 @@ public final class RatisMachine extends BaseStateMachine {
     @Override
     public void reinitialize() {
         machine.logContinues();
+        unapplied.removeUpTo(machine.lastApplied().index());
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -142,6 +160,7 @@ public final class RatisMachine extends BaseStateMachine {
     @Override
     public void close() throws IOException {
         closed = true;
+        unapplied.close();
         FlushedMark mark = flushed;
         if (mark != null) {
             mark.close();
@@ -163,6 +182,13 @@ public final class RatisMachine extends BaseStateMachine {
             builder.setStateMachineData(message.shownPayload());
         }
         return builder.build();
+    }
+
+    /** Called for an entry that this replica has not proposed. */
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        unapplied.add(entry);
+        return super.startTransaction(entry, role);
     }
 
     @Override
@@ -193,6 +219,7 @@ public final class RatisMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Void> truncate(long index) {
         machine.truncate(index);
+        unapplied.removeFrom(index);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -215,6 +242,11 @@ public final class RatisMachine extends BaseStateMachine {
         LogEntryProto entry = trx.getLogEntry();
         if (entry == null) {
             throw new IllegalStateException("a committed transaction has no entry");
+        }
+        unapplied.removeUpTo(entry.getIndex());
+        RaftLogBase log = uncachedLog;
+        if (log != null) {
+            FileEntries.forget(log, TermIndex.valueOf(entry));
         }
         return CompletableFuture.completedFuture(
                 Message.valueOf(RaftBytes.of(machine.apply(id(entry), command(entry)))));

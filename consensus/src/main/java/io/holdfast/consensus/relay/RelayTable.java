@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class RelayTable implements ReplicatedTable {
     public static final TableType<RelayTable> TYPE = new TableType<>(12, RelayTable::new);
 
+    private static final int RANGE_HEAP_BYTES = 90;
+
     /** Beyond it, the last range grows. It then includes records that their publishers have routed, and queues get these twice. */
     private static final int RANGES_MAX = 100_000;
 
@@ -123,5 +125,10 @@ public final class RelayTable implements ReplicatedTable {
             found.add(new OffsetRange(Math.max(offset, range.getValue()), range.getKey()));
         }
         return found;
+    }
+
+    @Override
+    public long heapBytes() {
+        return (long) ranges.size() * RANGE_HEAP_BYTES;
     }
 }

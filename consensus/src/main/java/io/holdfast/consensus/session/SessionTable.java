@@ -270,4 +270,9 @@ public final class SessionTable implements ReplicatedTable {
                 stored.key(1 + Long.BYTES).put(MESSAGE).putLong(number).array(),
                 message));
     }
+
+    @Override
+    public long heapBytes() {
+        return rows.bytes() + outbox.bytes();
+    }
 }

@@ -5,6 +5,8 @@ import java.util.List;
 
 /** Consecutive spans of a log. Their number is limited, so they grow with the log. Not thread-safe. */
 final class TimestampSpans {
+    private static final int SPAN_HEAP_BYTES = 70;
+
     static final int SPANS_MAX = 1024;
     static final int SPAN_BYTES_MIN = 256 << 10;
 
@@ -55,5 +57,9 @@ final class TimestampSpans {
     /** The spans that have this offset or later ones. */
     List<TimestampSpan> from(long offset) {
         return spans.stream().filter(span -> span.until() > offset).toList();
+    }
+
+    long heapBytes() {
+        return (long) spans.size() * SPAN_HEAP_BYTES;
     }
 }

@@ -72,4 +72,9 @@ public final class TimestampTable implements ReplicatedTable {
         rows.put(checkpoint, rows.headKey(), spans.isEmpty() ? null : row.build());
         isDirty = false;
     }
+
+    @Override
+    public long heapBytes() {
+        return spans.heapBytes();
+    }
 }

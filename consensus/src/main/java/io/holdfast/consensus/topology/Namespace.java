@@ -5,7 +5,9 @@ import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.Exchange;
 import io.holdfast.v1.ExchangeType;
+import io.holdfast.v1.TypedValue;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
@@ -31,6 +33,7 @@ public final class Namespace {
     private final TrackedMap<BindingKey, Binding> bindings;
     private final TrackedMap<String, TrackedMap<BindingKey, Binding>> bySource;
     private final long bytes;
+    private final long argumentValues;
 
     private Namespace(Draft draft) {
         this.name = draft.name;
@@ -40,6 +43,7 @@ public final class Namespace {
         this.bindings = draft.bindings;
         this.bySource = draft.bySource;
         this.bytes = draft.bytes;
+        this.argumentValues = draft.argumentValues;
     }
 
     /** A new namespace, with the exchanges that each one has. */
@@ -119,6 +123,20 @@ public final class Namespace {
         return bytes;
     }
 
+    /** The number of values in the arguments of all rows, with nested ones. */
+    public long argumentValues() {
+        return argumentValues;
+    }
+
+    private static long count(Collection<TypedValue> values) {
+        long count = values.size();
+        for (TypedValue value : values) {
+            count += count(value.getList().getValuesList())
+                    + count(value.getTable().getFieldsMap().values());
+        }
+        return count;
+    }
+
     public Draft change() {
         Draft draft = new Draft(name, id);
         draft.exchanges = exchanges;
@@ -126,6 +144,7 @@ public final class Namespace {
         draft.bindings = bindings;
         draft.bySource = bySource;
         draft.bytes = bytes;
+        draft.argumentValues = argumentValues;
         return draft;
     }
 
@@ -138,6 +157,7 @@ public final class Namespace {
         private TrackedMap<BindingKey, Binding> bindings = UNBOUND;
         private TrackedMap<String, TrackedMap<BindingKey, Binding>> bySource = TrackedMap.empty();
         private long bytes;
+        private long argumentValues;
         /** Auto-delete exchanges that have lost their last binding. A list instead of recursion, because a chain of them can be long. */
         private final Deque<String> abandoned = new ArrayDeque<>();
 
@@ -149,12 +169,14 @@ public final class Namespace {
         public Draft add(Exchange exchange) {
             exchanges = exchanges.with(exchange.getName(), exchange);
             bytes += exchange.getSerializedSize();
+            argumentValues += count(exchange.getArgumentsMap().values());
             return this;
         }
 
         public Draft add(DeclaredQueue queue) {
             queues = queues.with(queue.getDeclaration().getName(), queue);
             bytes += queue.getSerializedSize();
+            argumentValues += count(queue.getDeclaration().getArgumentsMap().values());
             return this;
         }
 
@@ -164,6 +186,7 @@ public final class Namespace {
             bySource = bySource.with(key.source(), (siblings == null ? UNBOUND : siblings).with(key, binding));
             bindings = bindings.with(key, binding);
             bytes += binding.getSerializedSize();
+            argumentValues += count(binding.getArgumentsMap().values());
             return this;
         }
 
@@ -172,6 +195,7 @@ public final class Namespace {
             if (exchange != null) {
                 exchanges = exchanges.without(exchangeName);
                 bytes -= exchange.getSerializedSize();
+                argumentValues -= count(exchange.getArgumentsMap().values());
                 TrackedMap<BindingKey, Binding> outgoing = bySource.get(exchangeName);
                 if (outgoing != null) {
                     outgoing.values().forEach(this::remove);
@@ -186,6 +210,7 @@ public final class Namespace {
             if (queue != null) {
                 queues = queues.without(queueName);
                 bytes -= queue.getSerializedSize();
+                argumentValues -= count(queue.getDeclaration().getArgumentsMap().values());
                 unbind(BindingKey.first(true, queueName));
             }
             return this;
@@ -209,6 +234,7 @@ public final class Namespace {
             }
             bindings = bindings.without(key);
             bytes -= stored.getSerializedSize();
+            argumentValues -= count(stored.getArgumentsMap().values());
             if (siblings.size() > 1) {
                 bySource = bySource.with(key.source(), siblings.without(key));
                 return this;

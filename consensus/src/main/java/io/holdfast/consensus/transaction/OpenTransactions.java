@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class OpenTransactions implements ReplicatedTable, Transactions {
     public static final TableType<OpenTransactions> TYPE = new TableType<>(6, OpenTransactions::load);
 
+    private static final int TRANSACTION_HEAP_BYTES = 200;
+    private static final int RANGE_HEAP_BYTES = 40;
+
     private record Key(long producerId, long number) {
         static Key of(TransactionStamp stamp) {
             return new Key(stamp.getProducerId(), stamp.getNumber());
@@ -251,5 +254,14 @@ public final class OpenTransactions implements ReplicatedTable, Transactions {
             end = range.until();
         }
         return row.build();
+    }
+
+    @Override
+    public long heapBytes() {
+        long bytes = (long) (ended.size() + open.size()) * TRANSACTION_HEAP_BYTES;
+        for (Open one : open.values()) {
+            bytes += (long) one.records.size() * RANGE_HEAP_BYTES;
+        }
+        return bytes;
     }
 }

@@ -3,7 +3,11 @@ package io.holdfast.consensus.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
+import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.HeartbeatResponse;
@@ -13,9 +17,11 @@ import org.junit.jupiter.api.Test;
 class ConsumerGroupCoordinatorTest {
     private static final int GROUPS_MAX = 5_001;
 
+    private final MemoryShare share = MemoryShare.of(100 << 20);
+    private final StateMemory memory = new StateMemory(share);
     private final FakeShard shard = new FakeShard();
-    private final ConsumerGroupCoordinator coordinator =
-            new ConsumerGroupCoordinator(shard, new ConsumerGroupResources(new OneTopic(), Runnable::run, GROUPS_MAX));
+    private final ConsumerGroupCoordinator coordinator = new ConsumerGroupCoordinator(
+            shard, new ConsumerGroupResources(new OneTopic(), Runnable::run, GROUPS_MAX, memory));
 
     private CompletableFuture<HeartbeatResponse> join() {
         HeartbeatRequest request = HeartbeatRequest.newBuilder()
@@ -76,5 +82,29 @@ class ConsumerGroupCoordinatorTest {
         assertThat(coordinator.expire(before).join()).isFalse();
         assertThat(coordinator.expire(UnusedGroup.of(shard.table.state("g"))).join())
                 .isTrue();
+    }
+
+    @Test
+    void shouldRefuseOnlyGrowthWhenTheMemoryIsFull() {
+        coordinator.create("g", ConsumerGroupConfig.getDefaultInstance()).join();
+        commitWithMetadata(0);
+        memory.set(StateKind.CONSUMER_GROUPS, shard.table.heapBytes());
+        assertThat(share.used()).isGreaterThan(4_000);
+        share.limitTo(share.used());
+
+        commitWithMetadata(0);
+        assertThatThrownBy(() -> commitWithMetadata(1)).hasMessageContaining("more heap");
+        assertThatThrownBy(() -> join().join()).hasMessageContaining("more heap");
+
+        coordinator.delete("g").join();
+        assertThat(shard.table.heapBytes()).isZero();
+    }
+
+    private void commitWithMetadata(int partition) {
+        OffsetRow.Builder offset =
+                OffsetRow.newBuilder().setPartition(partition).setMetadata("x".repeat(4_000));
+        coordinator
+                .seek("g", ConsumerGroupSeek.newBuilder().addOffsets(offset).build())
+                .join();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.internal.v1.ConsumerGroupCommand;
 import io.holdfast.internal.v1.ConsumerGroupCreate;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
@@ -27,7 +28,8 @@ class GroupCommandsTest {
         return answers.getLast();
     });
     private final List<Set<String>> applied = new ArrayList<>();
-    private final GroupCommands commands = new GroupCommands(shard, Runnable::run, applied::add);
+    private final GroupCommands commands =
+            new GroupCommands(shard, Runnable::run, MemoryBudget.ofThisHeap().state(), applied::add);
 
     private static ConsumerGroupOperation create(String group) {
         return ConsumerGroupOperation.newBuilder()

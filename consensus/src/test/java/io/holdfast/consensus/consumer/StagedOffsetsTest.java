@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.component.Stamps;
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ConsumerGroupAssign;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
@@ -37,8 +38,10 @@ class StagedOffsetsTest {
     private static final TransactionStamp OTHER = Stamps.of(2, 1);
 
     private final FakeShard shard = new FakeShard();
-    private final ConsumerGroupCoordinator coordinator =
-            new ConsumerGroupCoordinator(shard, new ConsumerGroupResources(new OneTopic(), Runnable::run, 10));
+    private final ConsumerGroupCoordinator coordinator = new ConsumerGroupCoordinator(
+            shard,
+            new ConsumerGroupResources(
+                    new OneTopic(), Runnable::run, 10, MemoryBudget.ofThisHeap().state()));
 
     @BeforeEach
     void createGroup() {

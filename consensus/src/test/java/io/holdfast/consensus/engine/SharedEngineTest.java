@@ -3,6 +3,8 @@ package io.holdfast.consensus.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.engine.SharedTrio.Node;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
@@ -68,6 +70,24 @@ class SharedEngineTest {
             assertThat(trio.node(i).freshTexts(group)).isEqualTo(texts);
             assertThat(trio.node(i).texts(trio.groups().get(1))).isEmpty();
         }
+    }
+
+    @Test
+    void shouldReplicateWithoutRoomForEntriesAndGiveAllMemoryBack() throws Exception {
+        GroupId group = start(1, SETTINGS);
+        MemoryShare entries = trio.memory.share(MemoryUse.RAFT_CACHE).limitTo(0);
+        MemoryShare index = trio.memory.share(MemoryUse.RAFT_INDEX);
+        List<String> texts = List.of("small", "large".repeat(50_000));
+
+        for (String text : texts) {
+            trio.awaitLeader(group).write(group, text);
+        }
+
+        RaftTrio.await(() ->
+                IntStream.range(0, 3).allMatch(i -> trio.node(i).texts(group).equals(texts)));
+        RaftTrio.await(() -> index.used() > 0);
+        trio.close();
+        assertThat(entries.used() + index.used()).isZero();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.NewEntry;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Three nodes in this process that run some groups on the shared engine, over real connections. */
 final class SharedTrio implements Closeable {
     private static final Timing TIMING = new Timing(500, 1000, 50, 5000);
+
+    /** One for all nodes. */
+    final MemoryBudget memory = MemoryBudget.ofThisHeap();
 
     private final Path folder;
     private final JournalSettings settings;
@@ -58,8 +62,8 @@ final class SharedTrio implements Closeable {
                     number,
                     folder.resolve("ratis-" + peer.nodeId()),
                     RaftTrio.settings(Duration.ofSeconds(1), 4 << 20, 1));
-            SharedHosts.Setup setup =
-                    new SharedHosts.Setup(peer, "cluster", settings, TIMING, (channel, host, port) -> {}, failure -> {
+            SharedHosts.Setup setup = new SharedHosts.Setup(
+                    peer, "cluster", settings, memory, TIMING, (channel, host, port) -> {}, failure -> {
                         throw new AssertionError("the journal failed", failure);
                     });
             SharedHosts shared =

@@ -2,6 +2,8 @@ package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.consumer.OneTopic;
+import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
@@ -83,10 +85,14 @@ public final class SinglePartition implements Closeable {
                 System::currentTimeMillis,
                 timer,
                 new PartitionComponents(
-                        new QueueResources(null, new RecordCache(1), timer, (task, delay) -> {}),
-                        new ConsumerGroupResources(new OneTopic(), timer, 100),
+                        new QueueResources(null, new RecordCache(MemoryShare.of(1)), timer, (task, delay) -> {}),
+                        new ConsumerGroupResources(
+                                new OneTopic(),
+                                timer,
+                                100,
+                                MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
-                new PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
+                new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 
     public PartitionReplica replica() {

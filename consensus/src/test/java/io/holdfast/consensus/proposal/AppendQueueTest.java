@@ -2,6 +2,7 @@ package io.holdfast.consensus.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.proposal.AppendQueue.Pending;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.record.Compression;
@@ -11,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AppendQueueTest {
-    private final ByteBudget partition = new ByteBudget(100);
-    private final ByteBudget node = new ByteBudget(100);
+    private final MemoryShare partition = MemoryShare.of(100);
+    private final MemoryShare node = MemoryShare.of(100);
     private final AppendQueue queue = new AppendQueue(partition, node);
 
     private static BatchAppend batch(Terms terms) {

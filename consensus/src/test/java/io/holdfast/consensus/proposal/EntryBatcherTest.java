@@ -7,6 +7,7 @@ import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.CommandSource;
 import io.holdfast.consensus.component.Proposal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchReply;
@@ -37,7 +38,7 @@ class EntryBatcherTest {
 
     private final List<PartitionCommand> proposed = new ArrayList<>();
     private final List<CompletableFuture<PartitionReply>> replies = new ArrayList<>();
-    private final ByteBudget budget = new ByteBudget(1 << 20);
+    private final MemoryShare budget = MemoryShare.of(1 << 20);
     private boolean busy;
     private long now;
     private final List<Runnable> timed = new ArrayList<>();
@@ -55,7 +56,7 @@ class EntryBatcherTest {
             new EntryPacing(() -> 8, sharedEntries, () -> now, (task, delay) -> schedule(task)),
             1 << 20,
             budget,
-            new ByteBudget(1 << 20),
+            MemoryShare.of(1 << 20),
             new EntryEncoder(() -> 0, () -> 0, false));
     private final Commands commands = new Commands();
 

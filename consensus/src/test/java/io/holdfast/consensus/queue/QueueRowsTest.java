@@ -142,4 +142,19 @@ class QueueRowsTest {
                         .getExplanationList())
                 .anyMatch(reason -> reason.contains("out of order"));
     }
+
+    @Test
+    void shouldDeliverNoNewRecordsToALargeStateWhileMemoryIsShort() {
+        TestQueues queues = new TestQueues();
+        queues.partition.skip(2_000);
+        delay(queues.partition.table, 1_000);
+        queues.partition.append("new");
+        assertThat(queues.partition.table.heapBytes()).isGreaterThan(400_000);
+
+        queues.partition.table.setMemoryShort(true);
+        assertThat(queues.acquire(1).join()).isEmpty();
+
+        queues.partition.table.setMemoryShort(false);
+        assertThat(queues.acquire(1).join()).hasSize(1);
+    }
 }

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
@@ -24,7 +25,7 @@ class RecordCacheTest {
     private final List<BatchEntry> entries = new ArrayList<>();
     private final List<Long> reads = new ArrayList<>();
     private long end;
-    private final RecordCache.View records = new RecordCache.View(new RecordCache(8 << 20), this::read);
+    private final RecordCache.View records = new RecordCache.View(new RecordCache(MemoryShare.of(8 << 20)), this::read);
 
     private void append(ByteBuffer batch) {
         int count = new RecordBatch(batch).offsetCount();

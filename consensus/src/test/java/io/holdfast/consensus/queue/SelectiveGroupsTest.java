@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.component.Stamps;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.QueuePurge;
@@ -311,7 +312,9 @@ class SelectiveGroupsTest {
         });
         Deque<Runnable> tasks = new ArrayDeque<>();
         QueueCoordinator stepwise = new QueueCoordinator(
-                partition, new QueueResources(queues, new RecordCache(1 << 20), tasks::add, queues.timer), () -> 0);
+                partition,
+                new QueueResources(queues, new RecordCache(MemoryShare.of(1 << 20)), tasks::add, queues.timer),
+                () -> 0);
 
         CompletableFuture<List<LeasedRecord>> leased =
                 stepwise.acquire(GROUP, "m", new AcquireTerms(1, 1000, 0), false);

@@ -2,6 +2,7 @@ package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.ManualTimer;
 import io.holdfast.consensus.filter.GroupFilter;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.TransactionStamp;
@@ -43,7 +44,9 @@ final class TestQueues implements QueuePolicies {
     List<String> subjects = List.of();
 
     final QueueCoordinator coordinator = new QueueCoordinator(
-            partition, new QueueResources(this, new RecordCache(1 << 20), Runnable::run, timer), () -> 0);
+            partition,
+            new QueueResources(this, new RecordCache(MemoryShare.of(1 << 20)), Runnable::run, timer),
+            () -> 0);
 
     @Override
     public @Nullable QueuePolicy of(long groupId) {

@@ -2,6 +2,7 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.Forgetful;
@@ -67,15 +68,22 @@ public final class RaftTrio implements Closeable {
     }
 
     public RaftTrio(Path folder, RaftSettings settings, int open) throws IOException, InterruptedException {
+        this(folder, settings, open, GROUP, MemoryBudget.ofThisHeap());
+    }
+
+    /** @param memory one for all members */
+    RaftTrio(Path folder, RaftSettings settings, int open, GroupId group, MemoryBudget memory)
+            throws IOException, InterruptedException {
         List<Peer> peers = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
             peers.add(new Peer(node, "i", "127.0.0.1:" + freePort()));
         }
         for (Peer peer : peers) {
             int port = Integer.parseInt(peer.address().substring(peer.address().indexOf(':') + 1));
-            RatisHost host = new RatisHost(peer, "127.0.0.1", port, folder.resolve("node-" + peer.nodeId()), settings);
+            RatisHost host = new RatisHost(
+                    peer, "", "127.0.0.1", port, folder.resolve("node-" + peer.nodeId()), settings, true, null, memory);
             host.start();
-            ReplicatedGroup replica = host.closed(GROUP, ClosedState.neverOpened(peers));
+            ReplicatedGroup replica = host.closed(group, ClosedState.neverOpened(peers));
             AtomicReference<@Nullable EntryId> disk = new AtomicReference<>();
             members.add(new Member(host, peer, replica, disk));
             if (members.size() <= open) {
@@ -152,6 +160,10 @@ public final class RaftTrio implements Closeable {
         Member member = members.get(ordinal);
         member.replica.open(
                 peers, new Forgetful(member.disk, () -> members.get(0).disk.get()));
+    }
+
+    void checkMemory() {
+        members.forEach(member -> member.host.checkMemory());
     }
 
     void closeLeader() throws IOException {

@@ -2,6 +2,7 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.GroupId;
@@ -14,6 +15,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class RatisMachineTest {
     private final List<String> steps = new ArrayList<>();
     private final Machine machine = new Machine(steps);
-    private final RatisMachine ratis = new RatisMachine(machine);
+    private final RatisMachine ratis =
+            new RatisMachine(machine, new UnappliedEntries(MemoryShare.of(1), new AtomicLong()));
 
     /** An appender can read a segment while it is rewritten. That is no reason to stop. */
     @Test

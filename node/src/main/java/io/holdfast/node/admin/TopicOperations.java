@@ -1,8 +1,11 @@
 package io.holdfast.node.admin;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.metadata.TopicSplits;
 import io.holdfast.consensus.raft.GroupId;
@@ -62,6 +65,7 @@ public final class TopicOperations {
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final Limits limits;
+    private final StateMemory memory;
     private final TopicUpdates updates;
 
     TopicOperations(NodeContext node, AppendValidator appends) {
@@ -74,7 +78,8 @@ public final class TopicOperations {
         this.executor = node.executor();
         this.timer = node.timer();
         this.limits = node.config().limits();
-        this.updates = new TopicUpdates(state, metadata, access, executor, limits);
+        this.memory = node.memory().state();
+        this.updates = new TopicUpdates(state, metadata, access, executor, limits, memory);
     }
 
     /** The operations, by method. */
@@ -129,6 +134,11 @@ public final class TopicOperations {
                     .setDeadLettersOf(command.getDeadLettersOf())
                     .build();
             return CompletableFuture.completedFuture(created(row));
+        }
+        if (image.topic(request.getName()) == null) {
+            memory.grow(
+                    StateKind.METADATA,
+                    MetadataSizes.ofPartitions(image, command.getAssignmentsCount(), command.getReplicas()));
         }
         return metadata.submit(
                         MetadataCommand.newBuilder().setCreateTopic(command).build(), left)

@@ -1,8 +1,11 @@
 package io.holdfast.node.admin;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
@@ -35,13 +38,21 @@ final class TopicUpdates {
     private final AccessControl access;
     private final Executor executor;
     private final Limits limits;
+    private final StateMemory memory;
 
-    TopicUpdates(ClusterState state, MetadataClient metadata, AccessControl access, Executor executor, Limits limits) {
+    TopicUpdates(
+            ClusterState state,
+            MetadataClient metadata,
+            AccessControl access,
+            Executor executor,
+            Limits limits,
+            StateMemory memory) {
         this.state = state;
         this.metadata = metadata;
         this.access = access;
         this.executor = executor;
         this.limits = limits;
+        this.memory = memory;
     }
 
     /** Completes with the topic after the update. */
@@ -124,20 +135,18 @@ final class TopicUpdates {
         if (wanted.getPartitions() == topic.getAssignmentsCount()) {
             return CompletableFuture.completedFuture(topic);
         }
-        return metadata.submit(
-                        MetadataCommand.newBuilder()
-                                .setAddPartitions(TopicPlan.grow(
-                                        image,
-                                        state::isDown,
-                                        topic,
-                                        wanted.getPartitions(),
-                                        limits.partitionsPerTopicMax()))
-                                .build(),
-                        context.left())
-                .thenApply(reply -> {
-                    TopicOperations.check(reply, request.getName());
-                    return reply.getTopic();
-                });
+        MetadataCommand command = MetadataCommand.newBuilder()
+                .setAddPartitions(TopicPlan.grow(
+                        image, state::isDown, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
+                .build();
+        memory.grow(
+                StateKind.METADATA,
+                MetadataSizes.ofPartitions(
+                        image, wanted.getPartitions() - topic.getAssignmentsCount(), topic.getReplicas()));
+        return metadata.submit(command, context.left()).thenApply(reply -> {
+            TopicOperations.check(reply, request.getName());
+            return reply.getTopic();
+        });
     }
 
     private CompletableFuture<MetadataReply> write(

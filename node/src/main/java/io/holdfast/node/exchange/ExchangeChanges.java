@@ -6,6 +6,7 @@ import static io.holdfast.v1.Action.ACTION_DELETE;
 import static io.holdfast.v1.Action.ACTION_DESCRIBE;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.topology.BindingKey;
 import io.holdfast.consensus.topology.Namespace;
@@ -32,6 +33,7 @@ import java.util.function.Function;
  */
 final class ExchangeChanges {
     private final AccessControl access;
+    private final StateMemory memory;
     private final Topology topology;
     private final TopologyChanges changes;
     private volatile Function<RequestContext, CompletableFuture<Void>> relayed =
@@ -39,6 +41,7 @@ final class ExchangeChanges {
 
     ExchangeChanges(NodeContext node, Topology topology) {
         this.access = node.access();
+        this.memory = node.memory().state();
         this.topology = topology;
         this.changes = topology.changes();
     }
@@ -60,7 +63,7 @@ final class ExchangeChanges {
                 return new Step.Done<>(existing);
             }
             DeclarationRules.checkNotReserved("exchange", exchange.getName());
-            TopologyLimits.checkRoom(image);
+            TopologyLimits.checkRoom(image, memory);
             List<Need> needs = new ArrayList<>(List.of(create));
             String alternate = DeclarationRules.alternate(exchange);
             if (alternate != null) {
@@ -117,7 +120,7 @@ final class ExchangeChanges {
             if (namespace.bindings().get(BindingKey.of(binding)) != null) {
                 return Step.unchanged();
             }
-            TopologyLimits.checkRoom(image);
+            TopologyLimits.checkRoom(image, memory);
             audit(context, "Bind", needs, namespace, binding);
             return Step.change(TopologyChanges.in(namespace.name()).setBind(binding));
         });

@@ -79,7 +79,7 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
             DeclarationRules.checkStandsForGroup(declaration);
             return new Step.Done<>(group);
         }
-        TopologyLimits.checkRoom(image);
+        TopologyLimits.checkRoom(image, node.memory().state());
         CreateQueueCommand command = DeclarationRules.isTemporary(declaration) ? temporary() : logged(image);
         return request.getPlanOnly()
                 ? new Step.Done<>(command.getQueue())

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.node.message.TypedValues;
@@ -71,7 +74,7 @@ final class TopologyLimits {
         }
     }
 
-    static void checkRoom(MetadataImage image) {
+    static void checkRoom(MetadataImage image, StateMemory memory) {
         long rows = 0;
         long bytes = 0;
         for (Namespace namespace : image.namespaces().all().values()) {
@@ -85,6 +88,7 @@ final class TopologyLimits {
                     "delete unused exchanges, queues or bindings: together they have reached the cluster's limit of "
                             + (rows >= ROWS_MAX ? Integer.toString(ROWS_MAX) : (BYTES_MAX >> 20) + " MiB"));
         }
+        memory.grow(StateKind.METADATA, MetadataSizes.DECLARATION_BYTES);
     }
 
     static void checkRoomForLogged(MetadataImage image) {

@@ -85,6 +85,10 @@ public final class GatewayContext {
         return groups;
     }
 
+    public MemberMemory memberMemory() {
+        return new MemberMemory(node.memory().state());
+    }
+
     /** The committed offsets of consumer groups. */
     public GatewayOffsets offsets() {
         return offsets;

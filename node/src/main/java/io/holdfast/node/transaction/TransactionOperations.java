@@ -2,6 +2,7 @@ package io.holdfast.node.transaction;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.EnlistRequest;
 import io.holdfast.internal.v1.TransactionEnlist;
@@ -35,6 +36,8 @@ import java.util.concurrent.TimeUnit;
 /** The operations of TransactionService. Each runs at the coordinator of its id. Any thread. */
 final class TransactionOperations {
     private static final long TIMEOUT_DEFAULT_MS = TimeUnit.SECONDS.toMillis(60);
+
+    private static final int IDS_MAX_IN_SHORTAGE = 500;
 
     private final NodeContext node;
     private final Coordinators coordinators;
@@ -99,11 +102,17 @@ final class TransactionOperations {
         return TransactionOpen.newBuilder()
                 .setTimeoutMs(timeoutMs)
                 .setShard(shard.partition())
-                .setIdsMax(limits.idsPerShard())
+                .setIdsMax(idsMax())
                 .setIdleMs(limits.idleExpiry().toMillis())
                 .setIdleMsIfFull(Math.min(
                         limits.timeoutMax().toMillis(), limits.idleExpiry().toMillis()))
                 .build();
+    }
+
+    private int idsMax() {
+        return node.memory().state().isFull(StateKind.TRANSACTIONS)
+                ? Math.min(IDS_MAX_IN_SHORTAGE, limits.idsPerShard())
+                : limits.idsPerShard();
     }
 
     private CompletableFuture<AddParticipantsResponse> add(RequestContext context, AddParticipantsRequest request) {

@@ -3,6 +3,8 @@ package io.holdfast.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
+import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionComponents;
 import io.holdfast.consensus.partition.PartitionHost;
@@ -84,10 +86,11 @@ class LocalReplicasTest {
                 System::currentTimeMillis,
                 timer,
                 new PartitionComponents(
-                        new QueueResources(null, new RecordCache(1), timer, (task, delay) -> {}),
-                        new ConsumerGroupResources(null, timer, 100),
+                        new QueueResources(null, new RecordCache(MemoryShare.of(1)), timer, (task, delay) -> {}),
+                        new ConsumerGroupResources(
+                                null, timer, 100, MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
-                new PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
+                new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
         replicas = new LocalReplicas(
                 new GroupHosts(raft, new NoSharedEngine(), PartitionEngine.PARTITION_ENGINE_RATIS, false, Map.of()),
                 partitions,

@@ -5,6 +5,8 @@ import io.holdfast.consensus.engine.JournalFolders;
 import io.holdfast.consensus.engine.LoopChoice;
 import io.holdfast.consensus.engine.SharedHosts;
 import io.holdfast.consensus.engine.member.Timing;
+import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionComponents;
 import io.holdfast.consensus.partition.PartitionHost;
@@ -89,7 +91,8 @@ public final class MovingNode implements Closeable {
                 folder.resolve("raft"),
                 new RaftSettings(ELECTION, ELECTION.multipliedBy(2), 1 << 20, 1 << 20, 1 << 20, 1 << 20),
                 false,
-                null);
+                null,
+                MemoryBudget.ofThisHeap());
         hosts = new GroupHosts(new FailingHost(raft), new Shared(), formedWith, true, identity.replicas());
         PartitionHost partitions = partitions();
         replicas = new LocalReplicas(hosts, partitions, identity, state, openMax, new NoActivator());
@@ -120,12 +123,16 @@ public final class MovingNode implements Closeable {
                 new PartitionComponents(
                         new QueueResources(
                                 new ImagePolicies(state, new ParentGates(state)),
-                                new RecordCache(1),
+                                new RecordCache(MemoryShare.of(1)),
                                 timer,
                                 (task, delay) -> {}),
-                        new ConsumerGroupResources(new ImageTopics(state), timer, 100),
+                        new ConsumerGroupResources(
+                                new ImageTopics(state),
+                                timer,
+                                100,
+                                MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
-                new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, 1 << 20));
+                new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 
     /** Opens a replica without other members, whatever the limit. Returns when it leads, and has applied its log. */
@@ -180,6 +187,7 @@ public final class MovingNode implements Closeable {
                     self(),
                     "c",
                     JournalSettings.ofSize(1 << 20, Duration.ofHours(1)),
+                    MemoryBudget.ofThisHeap(),
                     Timing.of(ELECTION, ELECTION.multipliedBy(2)),
                     (channel, host, port) -> {},
                     failure -> {});

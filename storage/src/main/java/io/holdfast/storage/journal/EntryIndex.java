@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Terms and places of consecutive entries. One thread writes; see {@link GroupLog}. */
 final class EntryIndex {
+    static final int BYTES_PER_ENTRY = 25;
+
     private static final int CAPACITY_KEPT = 64;
     /** A rewritten file can be larger than 4 GiB. */
     private static final int POSITION_BITS = 35;

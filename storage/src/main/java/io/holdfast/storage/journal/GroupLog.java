@@ -166,6 +166,10 @@ public final class GroupLog {
         return neededBytes > Math.max(0, room() / 2);
     }
 
+    long indexBytes() {
+        return (long) entries.capacity() * EntryIndex.BYTES_PER_ENTRY;
+    }
+
     long room() {
         return journal.room();
     }

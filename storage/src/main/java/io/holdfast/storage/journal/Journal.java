@@ -44,6 +44,7 @@ public final class Journal implements Closeable {
     private final FlushedMark mark;
     private long sequence;
     private long heldBytes;
+    private long heldBytesMax = Long.MAX_VALUE;
     private long neededBytes;
     private long flushes;
 
@@ -279,9 +280,24 @@ public final class Journal implements Closeable {
         return bytes.slice();
     }
 
+    /** The data of entries that is in memory. */
+    public long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Keeps no further data in memory beyond this size, even if the settings allow more. */
+    public void holdAtMost(long bytes) {
+        heldBytesMax = bytes;
+    }
+
+    /** The heap for the terms and places of all entries. */
+    public long indexBytes() {
+        return groups.values().stream().mapToLong(GroupLog::indexBytes).sum();
+    }
+
     /** Reserves memory for the data of an entry. Returns false if there is no room. */
     boolean hold(int bytes) {
-        if (heldBytes + bytes > settings.heldBytesMax()) {
+        if (heldBytes + bytes > Math.min(heldBytesMax, settings.heldBytesMax())) {
             return false;
         }
         heldBytes += bytes;

@@ -51,6 +51,7 @@ public final class QueueState {
     private final Failures failures;
     private final FrozenLeases frozen;
     private final Purges purges = new Purges();
+    private boolean isMemoryShort;
 
     QueueState(long groupId, long startOffset, long firstDeadNumber) {
         this(groupId, startOffset, firstDeadNumber, false);
@@ -542,5 +543,14 @@ public final class QueueState {
 
     private static OffsetRange range(long from, long to) {
         return OffsetRange.newBuilder().setFrom(from).setTo(to).build();
+    }
+
+    /** Whether this node lacks memory for queue groups. It is not replicated, so only the decisions of a leader may depend on it. */
+    public boolean isMemoryShort() {
+        return isMemoryShort;
+    }
+
+    void setMemoryShort(boolean isShort) {
+        isMemoryShort = isShort;
     }
 }

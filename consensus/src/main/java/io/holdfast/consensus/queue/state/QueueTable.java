@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class QueueTable implements ReplicatedTable {
     public static final TableType<QueueTable> TYPE = new TableType<>(2, QueueTable::load);
 
+    private static final int GROUP_HEAP_BYTES = 2_000;
+    private static final int RUN_HEAP_BYTES = 230;
+
     private static final int SMALL_RUNS_MAX = 1_000;
 
     private final Map<Long, QueueState> states = new TreeMap<>();
@@ -396,5 +399,20 @@ public final class QueueTable implements ReplicatedTable {
                     .array();
             rows.put(checkpoint, key, row.getRunsCount() == 0 ? null : row);
         });
+    }
+
+    @Override
+    public long heapBytes() {
+        long bytes = (long) snapshots.rangeCount() * 2 * Long.BYTES;
+        for (QueueState state : states.values()) {
+            bytes += GROUP_HEAP_BYTES
+                    + ((long) state.runs().size() + state.dead().pendingCount()) * RUN_HEAP_BYTES;
+        }
+        return bytes;
+    }
+
+    /** See {@link QueueState#isMemoryShort}. */
+    public void setMemoryShort(boolean isShort) {
+        states.values().forEach(state -> state.setMemoryShort(isShort));
     }
 }

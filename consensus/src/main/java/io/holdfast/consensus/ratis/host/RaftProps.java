@@ -41,7 +41,7 @@ final class RaftProps {
         SizeInBytes entry = SizeInBytes.valueOf(settings.entryBytesMax() + ENTRY_OVERHEAD_BYTES);
         Log.Appender.setBufferByteLimit(p, entry);
         // Ratis requires a write buffer per group that holds the largest entry including its batches.
-        Log.setWriteBufferSize(p, SizeInBytes.valueOf(entry.getSize() + 8));
+        Log.setWriteBufferSize(p, SizeInBytes.valueOf(writeBufferBytes(settings)));
         Log.setSegmentSizeMax(p, SizeInBytes.valueOf(settings.logSegmentBytes()));
         Log.setPreallocatedSize(p, SizeInBytes.valueOf(Math.min(16 << 10, settings.logSegmentBytes())));
         Log.setSegmentCacheNumMax(p, 2);
@@ -67,6 +67,11 @@ final class RaftProps {
         Snapshot.setTriggerWhenStopEnabled(p, true);
         Snapshot.setTriggerWhenRemoveEnabled(p, false);
         return p;
+    }
+
+    /** The direct memory of each open group. */
+    static long writeBufferBytes(RaftSettings settings) {
+        return settings.entryBytesMax() + ENTRY_OVERHEAD_BYTES + 8L;
     }
 
     /**

@@ -1,6 +1,10 @@
 package io.holdfast.consensus.ratis.host;
 
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.memory.MeasuredMemory;
+import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.ClosedLog;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupHost;
@@ -10,8 +14,10 @@ import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
+import io.holdfast.consensus.ratis.LogLengths;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
+import io.holdfast.consensus.ratis.UnappliedEntries;
 import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.consensus.ratis.transport.RaftTransport;
 import io.holdfast.consensus.ratis.transport.TransportSettings;
@@ -45,6 +51,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +69,11 @@ public final class RatisHost implements GroupHost, Closeable {
     private final RaftTransport transport;
     private final List<RaftServer> servers = new ArrayList<>();
     private final int entryBytesMax;
+    private final long writeBufferBytes;
+    private final MeasuredMemory writeBuffers;
+    private final MemoryShare entryMemory;
+    private final AtomicLong committedEntryBytes = new AtomicLong();
+    private final LogLengths lengths;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final Map<GroupId, StateMachine> machines = new ConcurrentHashMap<>();
@@ -73,9 +85,9 @@ public final class RatisHost implements GroupHost, Closeable {
 
     private volatile Predicate<String> removedPeers = name -> false;
 
-    /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. */
+    /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. It has its own budget. */
     public RatisHost(Peer self, String bindHost, int bindPort, Path storage, RaftSettings settings) throws IOException {
-        this(self, "", bindHost, bindPort, storage, settings, true, null);
+        this(self, "", bindHost, bindPort, storage, settings, true, null, MemoryBudget.ofThisHeap());
     }
 
     /**
@@ -93,11 +105,17 @@ public final class RatisHost implements GroupHost, Closeable {
             Path storage,
             RaftSettings settings,
             boolean isForMany,
-            @Nullable TransportTls tls)
+            @Nullable TransportTls tls,
+            MemoryBudget memory)
             throws IOException {
         this.self = self;
         this.storage = storage;
         this.entryBytesMax = settings.entryBytesMax();
+        this.writeBufferBytes = RaftProps.writeBufferBytes(settings);
+        this.writeBuffers = new MeasuredMemory(memory.share(MemoryUse.RAFT_BUFFERS));
+        this.entryMemory = memory.share(MemoryUse.RAFT_CACHE);
+        this.lengths = new LogLengths(
+                memory.share(MemoryUse.RAFT_INDEX), settings.logSegmentBytes(), settings.logEntriesKept());
         DurableDirectory.create(storage);
         Path nothing = storage.resolve("none");
         DurableDirectory.create(nothing);
@@ -162,6 +180,12 @@ public final class RatisHost implements GroupHost, Closeable {
         transport.listen();
     }
 
+    /** Counts the memory of the open logs, and shortens them if they take too much. Call it several times per second. May block. */
+    public void checkMemory() {
+        writeBuffers.set(machines.size() * writeBufferBytes);
+        lengths.check();
+    }
+
     @Override
     public boolean exists(GroupId group) {
         return Files.isDirectory(folder(group));
@@ -207,7 +231,8 @@ public final class RatisHost implements GroupHost, Closeable {
     RaftServer.Division open(GroupId group, List<Peer> peers, GroupMachine machine) throws IOException {
         List<RaftPeer> raftPeers = new ArrayList<>();
         peers.forEach(peer -> raftPeers.add(RatisIds.withAddress(peer)));
-        machines.put(group, new RatisMachine(machine));
+        RatisMachine running = new RatisMachine(machine, new UnappliedEntries(entryMemory, committedEntryBytes));
+        machines.put(group, running);
         boolean format = !exists(group);
         RaftServer server = serverOf(RatisIds.of(group));
         opening.readLock().lock();
@@ -224,7 +249,13 @@ public final class RatisHost implements GroupHost, Closeable {
         } finally {
             opening.readLock().unlock();
         }
-        return server.getDivision(RatisIds.of(group));
+        RaftServer.Division division = server.getDivision(RatisIds.of(group));
+        if (group.isPartition()) {
+            RaftLogBase log = (RaftLogBase) division.getRaftLog();
+            running.stopCaching(log);
+            lengths.add(group, log, new RatisRequests(server, group, self, clientId, callIds)::checkpoint);
+        }
+        return division;
     }
 
     /** Accepts messages for an open group from now on. */
@@ -235,6 +266,7 @@ public final class RatisHost implements GroupHost, Closeable {
     /** Closes the local replica. Its Raft log and votes stay on disk. */
     void close(GroupId group) throws IOException {
         accepted.remove(group);
+        lengths.remove(group);
         RaftServer server = serverOf(RatisIds.of(group));
         LogEviction.end(server, RatisIds.of(group));
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(

@@ -35,9 +35,13 @@ final class AppendRequests {
                 .getSize();
     }
 
-    /** Null if there is nothing to send. */
+    /**
+     * Null if there is nothing to send.
+     *
+     * @param isRetry whether the last request has failed. The follower may lack memory, so it gets only one entry
+     */
     @Nullable
-    AppendEntriesRequestProto next(long call, boolean isHeartbeat) throws RaftLogIOException {
+    AppendEntriesRequestProto next(long call, boolean isHeartbeat, boolean isRetry) throws RaftLogIOException {
         long waitMs = appender.getHeartbeatWaitTimeMs();
         if (isHeartbeat || waitMs <= 0) {
             return appender.newAppendEntriesRequest(call, true);
@@ -50,7 +54,8 @@ final class AppendRequests {
             return null;
         }
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
-        List<EntryWithData> reads = startReads(first, waitMs / 2);
+        long end = appender.getRaftLog().getNextIndex();
+        List<EntryWithData> reads = startReads(first, isRetry ? Math.min(first + 1, end) : end, waitMs / 2);
         return reads.isEmpty()
                 ? null
                 : appender.getLeaderState()
@@ -58,10 +63,9 @@ final class AppendRequests {
     }
 
     /** @param reservedMs the time before the next heartbeat that remains for the reads */
-    private List<EntryWithData> startReads(long first, long reservedMs) throws RaftLogIOException {
+    private List<EntryWithData> startReads(long first, long end, long reservedMs) throws RaftLogIOException {
         RaftLog log = appender.getRaftLog();
         List<EntryWithData> reads = new ArrayList<>();
-        long end = log.getNextIndex();
         long bytes = 0;
         for (long index = first; index < end; index++) {
             if (index > first && (appender.getHeartbeatWaitTimeMs() <= reservedMs || !fits(log.get(index), bytes))) {

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.ratis.transport;
 
 import io.holdfast.consensus.raft.ClusterIds;
+import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -137,7 +138,12 @@ final class InboundCalls extends FrameReader {
 
     private void appendNow(long call, AppendEntriesRequestProto request) {
         try {
-            whenDone(call, unflushed.run(servers.of(groupOf(request.getServerRequest())), request));
+            RaftGroupId group = groupOf(request.getServerRequest());
+            if (RatisIds.group(group).isPartition()
+                    && !RatisMachine.of(servers.division(group)).unapplied().admits(request)) {
+                throw new IOException(self + " must first apply the entries that it has");
+            }
+            whenDone(call, unflushed.run(servers.of(group), request));
         } catch (IOException | RuntimeException e) {
             fail(call, e);
         }

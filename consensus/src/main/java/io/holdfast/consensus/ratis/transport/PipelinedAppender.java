@@ -265,7 +265,7 @@ final class PipelinedAppender extends LogAppenderBase {
                 resetHeartbeatTrigger();
             }
             long call = callIds.getAndIncrement();
-            AppendEntriesRequestProto request = requests.next(call, heartbeat);
+            AppendEntriesRequestProto request = requests.next(call, heartbeat, errors > 0);
             if (request == null) {
                 return;
             }

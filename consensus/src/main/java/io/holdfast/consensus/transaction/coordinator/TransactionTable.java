@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionTable implements ReplicatedTable, TransactionalId.Numbers {
     public static final TableType<TransactionTable> TYPE = new TableType<>(7, TransactionTable::load);
 
+    private static final int ID_HEAP_BYTES = 700;
+
     /** A new id removes at most this many unused ones, so that no entry takes long. */
     private static final int REMOVALS_MAX = 16;
 
@@ -213,5 +215,13 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
             rows.put(checkpoint, rows.key(name), id == null ? null : id.row());
         }
         dirty.clear();
+    }
+
+    @Override
+    public long heapBytes() {
+        return (long) ids.size() * ID_HEAP_BYTES
+                + active.values().stream()
+                        .mapToLong(TransactionalId::participantBytes)
+                        .sum();
     }
 }

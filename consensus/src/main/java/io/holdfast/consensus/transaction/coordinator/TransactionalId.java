@@ -55,6 +55,8 @@ final class TransactionalId {
     private static final Comparator<ProducerEpoch> AGE =
             Comparator.comparingLong(ProducerEpoch::getProducerId).thenComparingInt(ProducerEpoch::getEpoch);
 
+    private static final int PARTICIPANT_HEAP_BYTES = 90;
+
     private final Numbers numbers;
     /** Without the participants and groups of the active transaction, which follow. */
     private final TransactionalIdRow.Builder row;
@@ -329,5 +331,11 @@ final class TransactionalId {
                     row.getActive().toBuilder().addAllParticipants(participants).addAllConsumerGroups(consumerGroups));
         }
         return whole.build();
+    }
+
+    /** Roughly the heap for the participants of its transaction. */
+    long participantBytes() {
+        return (long) participants.size() * PARTICIPANT_HEAP_BYTES
+                + consumerGroups.stream().mapToLong(String::length).sum();
     }
 }

@@ -46,7 +46,7 @@ final class Claims {
     Claims(NodeContext node, ShardLeaders leaders, MessageHomes homes) {
         this.node = node;
         this.leaders = leaders;
-        settings = new ShardLink.Settings(node.state().nodeId(), leaders.quota(), leaders.operationBytesMax(), homes);
+        settings = new ShardLink.Settings(node.state().nodeId(), leaders::quota, leaders.operationBytesMax(), homes);
         timer = Timer.of(node.timer(), node.executor());
     }
 

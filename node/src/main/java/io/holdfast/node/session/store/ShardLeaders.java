@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -85,9 +86,11 @@ final class ShardLeaders {
         return creation.ask().thenCompose(any -> shards.findOrCreate(node.ownRequest(), clientId));
     }
 
-    /** What each shard may hold, by the settings of this node. */
+    /** What each shard may hold, by the settings and the memory of this node. */
     SessionQuota quota() {
-        long bytes = node.config().sessionBytesMax() / SystemShards.SHARDS;
+        long bytes =
+                Math.min(node.config().sessionBytesMax(), node.memory().state().bytesMax(StateKind.SESSIONS))
+                        / SystemShards.SHARDS;
         return SessionQuota.newBuilder()
                 .setBytes(bytes)
                 .setOutboxBytes(Math.max(4 << 20, bytes / 3))

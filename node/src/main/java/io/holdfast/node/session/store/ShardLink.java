@@ -73,7 +73,7 @@ final class ShardLink {
     private @Nullable Long failingSinceNanos;
 
     /** @param operationBytesMax what fits into a Raft entry */
-    record Settings(int node, SessionQuota quota, int operationBytesMax, MessageHomes homes) {}
+    record Settings(int node, Supplier<SessionQuota> quota, int operationBytesMax, MessageHomes homes) {}
 
     /** @param session of a claim that has succeeded */
     record Answer(SessionAnswer answer, @Nullable OwnedSession session) {}
@@ -88,7 +88,7 @@ final class ShardLink {
         this.calls = calls;
         this.timer = timer;
         thread = MoreExecutors.newSequentialExecutor(executor);
-        outbox = new OutboxWatch(calls, settings.quota.getOutboxBytes() / 4, thread, timer);
+        outbox = new OutboxWatch(calls, settings.quota.get().getOutboxBytes() / 4, thread, timer);
     }
 
     CompletableFuture<Answer> claim(String clientId, SessionClaim claim, BiConsumer<Ending, String> onLost) {
@@ -162,7 +162,7 @@ final class ShardLink {
 
     private void sendBatch() {
         SessionBatch.Builder batch =
-                SessionBatch.newBuilder().setOwner(owner).setNumber(++lastBatch).setQuota(settings.quota);
+                SessionBatch.newBuilder().setOwner(owner).setNumber(++lastBatch).setQuota(settings.quota.get());
         List<Request> sent = new ArrayList<>();
         int bytes = 0;
         while (!waiting.isEmpty() && sent.size() < BATCH_OPERATIONS) {

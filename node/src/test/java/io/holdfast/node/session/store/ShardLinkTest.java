@@ -58,7 +58,7 @@ class ShardLinkTest {
     private final SteppedTime time = new SteppedTime();
     private final Shard shard = new Shard();
     private final ShardLink link =
-            new ShardLink(new ShardLink.Settings(1, QUOTA, 1000, new Homes()), shard, time, time);
+            new ShardLink(new ShardLink.Settings(1, () -> QUOTA, 1000, new Homes()), shard, time, time);
     private final List<Ending> endings = new ArrayList<>();
 
     @Test

@@ -29,6 +29,8 @@ final class ClassicGroup {
     /** Each answer to the leader has the metadata of all members. */
     static final long BYTES_MAX = 4 << 20;
 
+    private static final int MEMBER_HEAP_BYTES = 1_000;
+
     /** Where a group is between two assignments. */
     private enum Phase {
         EMPTY,
@@ -90,6 +92,22 @@ final class ClassicGroup {
     long bytes() {
         return members.values().stream()
                 .mapToLong(one -> one.said.bytes() + one.assignment.length)
+                .sum();
+    }
+
+    /** Roughly the heap that the members take. */
+    long heapBytes() {
+        return bytes() + (long) members.size() * MEMBER_HEAP_BYTES;
+    }
+
+    long growthBy(Joining said) {
+        ClassicMember known = members.get(said.memberId());
+        return known == null ? MEMBER_HEAP_BYTES + said.bytes() : said.bytes() - known.said.bytes();
+    }
+
+    long growthBy(Map<String, byte[]> assignments) {
+        return members.values().stream()
+                .mapToLong(one -> assignments.getOrDefault(one.id, one.assignment).length - one.assignment.length)
                 .sum();
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayGroups;
 import io.holdfast.node.gateway.GatewayGroups.Interest;
+import io.holdfast.node.gateway.MemberMemory;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -56,12 +57,14 @@ public final class KafkaGroups implements AutoCloseable {
     private static final Instant GENERATIONS_SINCE = Instant.parse("2026-01-01T00:00:00Z");
 
     private final GatewayGroups coordinated;
+    private final MemberMemory memory;
     private final Map<String, ClassicGroup> groups = new HashMap<>();
     private final EmptyGroups emptied = new EmptyGroups();
     private final RepeatedTask ticks;
 
     public KafkaGroups(GatewayContext gateway) {
         this.coordinated = gateway.groups();
+        this.memory = gateway.memberMemory();
         coordinated.setOutsideMembers(group -> view(group) != null, this::interests);
         this.ticks =
                 new RepeatedTask(this::tick, () -> !groups.isEmpty(), TICK_MS, gateway.executor(), gateway.timer());
@@ -86,6 +89,9 @@ public final class KafkaGroups implements AutoCloseable {
             rememberIfEmptied(entry.getKey(), group, type);
             return group.isEmpty();
         });
+        memory.set(groups.entrySet().stream()
+                .mapToLong(group -> group.getKey().length() + group.getValue().heapBytes())
+                .sum());
     }
 
     /** Runs an action on a group, one at a time; null if another node coordinates it. */
@@ -263,7 +269,7 @@ public final class KafkaGroups implements AutoCloseable {
         long bytes = groups.values().stream().mapToLong(ClassicGroup::bytes).sum();
         short refusal = group.isFenced(memberId, said.instanceId())
                 ? KafkaErrors.FENCED_INSTANCE_ID
-                : group.isFullFor(said) || bytes + said.bytes() > BYTES_MAX
+                : group.isFullFor(said) || bytes + said.bytes() > BYTES_MAX || !memory.tryGrow(group.growthBy(said))
                         ? KafkaErrors.GROUP_MAX_SIZE_REACHED
                         : KafkaErrors.NONE;
         return refusal == KafkaErrors.NONE
@@ -289,7 +295,7 @@ public final class KafkaGroups implements AutoCloseable {
                 request.groupId(),
                 group -> group.isFenced(request.memberId(), request.groupInstanceId())
                         ? CompletableFuture.completedFuture(ClassicGroup.Synced.failed(KafkaErrors.FENCED_INSTANCE_ID))
-                        : group.sync(request.memberId(), request.generationId(), assignments, System.nanoTime()));
+                        : sync(group, request, assignments));
         if (synced == null) {
             return CompletableFuture.completedFuture(
                     new SyncGroupResponseData().setErrorCode(KafkaErrors.NOT_COORDINATOR));
@@ -299,6 +305,13 @@ public final class KafkaGroups implements AutoCloseable {
                 .setProtocolType(one.protocolType())
                 .setProtocolName(one.protocol())
                 .setAssignment(one.assignment()));
+    }
+
+    private CompletableFuture<ClassicGroup.Synced> sync(
+            ClassicGroup group, SyncGroupRequestData request, Map<String, byte[]> assignments) {
+        return memory.tryGrow(group.growthBy(assignments))
+                ? group.sync(request.memberId(), request.generationId(), assignments, System.nanoTime())
+                : CompletableFuture.completedFuture(ClassicGroup.Synced.failed(KafkaErrors.GROUP_MAX_SIZE_REACHED));
     }
 
     public HeartbeatResponseData heartbeat(RequestContext context, HeartbeatRequestData request) {

@@ -1,0 +1,40 @@
+package io.holdfast.consensus.metadata;
+
+import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.internal.v1.TopicRow;
+
+/** Estimates the heap that a node needs for topics, replicas and declarations. */
+public final class MetadataSizes {
+    /** For an exchange, a queue or a binding, without its names and arguments. */
+    public static final int DECLARATION_BYTES = 500;
+
+    private static final int ARGUMENT_BYTES = 120;
+    private static final int PARTITION_BYTES = 200;
+    private static final int REPLICA_BYTES = 6_000;
+
+    private MetadataSizes() {}
+
+    /** @param replicas of partitions on this node */
+    public static long of(MetadataImage image, int replicas) {
+        long bytes = (long) replicas * REPLICA_BYTES;
+        for (TopicRow topic : image.topics().values()) {
+            bytes += topic.getSerializedSize() + (long) topic.getAssignmentsCount() * PARTITION_BYTES;
+        }
+        for (Namespace namespace : image.namespaces().all().values()) {
+            long rows = (long) namespace.exchanges().size()
+                    + namespace.queues().size()
+                    + namespace.bindings().size();
+            bytes += rows * DECLARATION_BYTES + namespace.argumentValues() * ARGUMENT_BYTES + namespace.bytes();
+        }
+        return bytes;
+    }
+
+    /** What new partitions add on a node, if their replicas are spread evenly. */
+    public static long ofPartitions(MetadataImage image, long partitions, int replicasOfEach) {
+        return partitions
+                * (PARTITION_BYTES
+                        + (long) REPLICA_BYTES
+                                * replicasOfEach
+                                / Math.max(1, image.nodes().size()));
+    }
+}
