@@ -109,6 +109,20 @@ groups:
         annotations:
           summary: "The queue group {{ $labels.group }} of topic {{ $labels.topic }} has {{ $value }} dead letters"
           description: "holdfast dlq list shows the reasons. holdfast dlq redrive delivers them again, holdfast dlq purge deletes them."
+      - alert: HoldfastMemoryShort
+        expr: rate(holdfast_memory_shortages_total[2m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has too little memory for {{ $labels.share }}"
+          description: "Clients wait or are refused. holdfast_memory_used_bytes shows what uses the memory. Give the node more, or add nodes."
+      - alert: HoldfastStateNearlyFull
+        expr: holdfast_memory_used_bytes{share="state"} > ignoring (share) 0.4 * holdfast_memory_budget_bytes
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The state of {{ $labels.instance }} takes more than 80 % of its limit"
+          description: "At the limit, new topics, groups or sessions are refused. Delete unused ones, or give the nodes more heap."
       - alert: HoldfastNotScrubbed
         expr: time() - holdfast_scrub_finished_millis / 1000 > 30 * 86400
         for: 1h
