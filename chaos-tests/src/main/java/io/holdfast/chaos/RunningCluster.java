@@ -41,7 +41,7 @@ public abstract class RunningCluster implements AutoCloseable {
      */
     public static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    private static final int KAFKA_PORT = 9092;
+    static final int KAFKA_PORT = 9092;
 
     /** The setting with which nodes serve Kafka's clients. Each node has an address of its own, so all can use the same port. */
     public static final String KAFKA = "listen.kafka-port=" + KAFKA_PORT;

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A cluster of processes, for tests that kill, pause or damage nodes. */
 public final class TestCluster extends RunningCluster {
@@ -32,13 +34,34 @@ public final class TestCluster extends RunningCluster {
 
     /** @param extraYaml further lines of each node's configuration */
     public static TestCluster start(int nodes, List<String> extraYaml) throws IOException {
+        return start(nodes, extraYaml, Map.of(), List.of());
+    }
+
+    /**
+     * Starts one node that serves all protocols, and has default settings otherwise.
+     *
+     * @param jvmOptions override the usual ones
+     */
+    public static TestCluster startWithAllPorts(List<String> jvmOptions) throws IOException {
+        List<String> ports = Stream.of(AMQP, STOMP, MQTT, NATS)
+                .map(setting -> setting.replace("=", ": "))
+                .toList();
+        // The file of a local node has Kafka's port already.
+        return start(1, ports, Map.of("HOLDFAST_LISTEN_KAFKA_PORT", Integer.toString(KAFKA_PORT)), jvmOptions);
+    }
+
+    private static TestCluster start(
+            int nodes, List<String> extraYaml, Map<String, String> environment, List<String> jvmOptions)
+            throws IOException {
         Path folder = Files.createTempDirectory("holdfast-test-");
         TestCluster started = new TestCluster(LocalCluster.createOnFreePorts(folder, nodes, extraYaml));
         List<String> jvm = new ArrayList<>(
                 NODE_JVM.isBlank() ? List.of() : List.of(NODE_JVM.trim().split("\\s+")));
         jvm.addAll(NodeArchive.options());
+        jvm.addAll(jvmOptions);
         started.cluster.setClassPath(NodeArchive.jars());
         started.cluster.setMoreJvmOptions(jvm);
+        started.cluster.nodes().forEach(node -> node.setLauncher(List.of(), environment));
         boolean up = false;
         try {
             started.cluster.start(PATIENCE);

@@ -13,9 +13,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /** A connection to Kafka's port, for tests that decide themselves which requests are sent when. It decodes only responses without tagged fields. */
-record KafkaSocket(SocketChannel channel) implements AutoCloseable {
+public record KafkaSocket(SocketChannel channel) implements AutoCloseable {
 
-    static KafkaSocket to(RunningCluster cluster, int nodeId) throws IOException {
+    public static KafkaSocket to(RunningCluster cluster, int nodeId) throws IOException {
         HostAndPort address = HostAndPort.fromString(cluster.kafkaAddress(nodeId));
         SocketChannel channel = SocketChannel.open(new InetSocketAddress(address.getHost(), address.getPort()));
         channel.socket().setSoTimeout((int) RunningCluster.PATIENCE.toMillis());
@@ -23,7 +23,7 @@ record KafkaSocket(SocketChannel channel) implements AutoCloseable {
     }
 
     /** A request with its length. */
-    static ByteBuffer request(ApiMessage body, short version, int correlationId, String clientId) {
+    public static ByteBuffer request(ApiMessage body, short version, int correlationId, String clientId) {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(body.apiKey())
                 .setRequestApiVersion(version)
@@ -41,7 +41,7 @@ record KafkaSocket(SocketChannel channel) implements AutoCloseable {
     }
 
     /** Sends all requests with one write, and does not wait for responses. */
-    void send(short version, ApiMessage... requests) throws IOException {
+    public void send(short version, ApiMessage... requests) throws IOException {
         ByteBuffer[] frames = new ByteBuffer[requests.length];
         for (int i = 0; i < requests.length; i++) {
             frames[i] = request(requests[i], version, i, "client");
@@ -60,7 +60,7 @@ record KafkaSocket(SocketChannel channel) implements AutoCloseable {
     }
 
     /** Reads the next response into an empty message, and returns that message. */
-    <T extends ApiMessage> T receive(short version, T response) throws IOException {
+    public <T extends ApiMessage> T receive(short version, T response) throws IOException {
         response.read(new ByteBufferAccessor(receiveFrame().position(Integer.BYTES)), version);
         return response;
     }

@@ -1,0 +1,91 @@
+package io.holdfast.chaos.memory;
+
+import static io.holdfast.chaos.memory.ProtocolClients.NODE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.TestCluster;
+import io.holdfast.consensus.memory.MemoryUse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Checks the health of the node, and keeps the values of its memory gauges. One thread. */
+final class MemoryWatch {
+    private static final Pattern GAUGE =
+            Pattern.compile("(?m)^holdfast_memory_used_bytes\\{.*share=\"(\\w+)\".*} (\\S+)$");
+
+    /** These shares stay in use without clients. */
+    private static final Pattern KEPT = Pattern.compile(".*_cache|.*_buffers|state");
+
+    private final TestCluster cluster;
+    private final Map<String, Long> idle;
+    private final Map<String, Long> highest = new TreeMap<>();
+    private Map<String, Long> latest;
+
+    /** The node must be idle. */
+    MemoryWatch(TestCluster cluster) {
+        this.cluster = cluster;
+        this.idle = read();
+        this.latest = idle;
+    }
+
+    void check() {
+        assertThat(cluster.node(NODE).isRunning()).as("the node runs").isTrue();
+        get("/health/live");
+        get("/health/ready");
+        latest = read();
+        latest.forEach((share, bytes) -> highest.merge(share, bytes, Math::max));
+    }
+
+    /** Whether the last check found memory that is used for clients. */
+    boolean isAboveIdle() {
+        return exceedsIdle(latest);
+    }
+
+    boolean wasAboveIdle() {
+        return exceedsIdle(highest);
+    }
+
+    private boolean exceedsIdle(Map<String, Long> used) {
+        return used.keySet().stream()
+                .anyMatch(share -> !KEPT.matcher(share).matches() && used.get(share) > idle.get(share));
+    }
+
+    private Map<String, Long> read() {
+        Map<String, Long> used = new TreeMap<>();
+        GAUGE.matcher(get("/metrics"))
+                .results()
+                .forEach(gauge -> used.put(gauge.group(1), (long) Double.parseDouble(gauge.group(2))));
+        assertThat(used).as("gauges").hasSameSizeAs(MemoryUse.values());
+        return used;
+    }
+
+    /** Fails if the status is an error. */
+    private String get(String path) {
+        try (InputStream body = SlowHttp.open(cluster, path).getInputStream()) {
+            return new String(body.readAllBytes(), ISO_8859_1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(path, e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return highest.keySet().stream()
+                .filter(share -> highest.get(share) > 0)
+                .map(share -> String.format(
+                        Locale.ROOT,
+                        "%-18s idle %,12d  highest %,12d  latest %,12d",
+                        share,
+                        idle.get(share),
+                        highest.get(share),
+                        latest.get(share)))
+                .collect(Collectors.joining("\n"));
+    }
+}

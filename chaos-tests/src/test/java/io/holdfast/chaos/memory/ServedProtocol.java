@@ -1,0 +1,32 @@
+package io.holdfast.chaos.memory;
+
+import io.holdfast.chaos.RunningCluster;
+import java.util.Locale;
+import java.util.function.BiFunction;
+
+/** The protocols of a node. Except for gRPC, each has the name of its package in the gateways. */
+enum ServedProtocol {
+    GRPC(SlowGrpc::new, 17),
+    HTTP(SlowHttp::new, 4),
+    KAFKA(SlowKafka::new, 17),
+    AMQP(SlowAmqp::new, 16),
+    STOMP(SlowStomp::new, 16),
+    MQTT(SlowMqtt::new, 1),
+    NATS(SlowNats::new, 1),
+    PUBSUB(SlowPubSub::new, 10);
+
+    /** The limits include names and headers. */
+    private static final int ENVELOPE_BYTES = 1 << 10;
+
+    final BiFunction<RunningCluster, String, ProtocolClients> clients;
+    final int bodyBytesMax;
+
+    ServedProtocol(BiFunction<RunningCluster, String, ProtocolClients> clients, int limitMebibytes) {
+        this.clients = clients;
+        this.bodyBytesMax = (limitMebibytes << 20) - ENVELOPE_BYTES;
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
