@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 
 /** Opens the sessions of all protocols that use exchanges and declared queues. A node has one broker. It stores nothing itself. Any thread. */
 public final class Broker implements BrokerSession.Opener, AutoCloseable {
-    /** Credentials expire without a change of the metadata. */
     private static final long PERIOD_MS = 5_000;
 
     private static final long DRAIN_SECONDS_MAX = 5;
@@ -96,12 +95,14 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
                     Session session =
                             new Session(this, found, contexts, exchanges.open(contexts, found.name()), revoked);
                     sessions.add(session);
+                    node.access().openCalls().add(session);
                     return session;
                 });
     }
 
     void forget(Session session) {
         sessions.remove(session);
+        node.access().openCalls().remove(session);
     }
 
     private void nextPeriod() {
@@ -115,12 +116,6 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
             session.revoke(Refusal.of(
                     ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND,
                     "the namespace (virtual host) '" + session.namespace + "' was deleted"));
-        } else if (node.access().isEnforced()) {
-            try {
-                node.access().checkKnown(session.contexts.get().caller());
-            } catch (Refusal unknown) {
-                session.revoke(unknown);
-            }
         }
     }
 

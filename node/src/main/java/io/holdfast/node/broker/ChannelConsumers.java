@@ -9,6 +9,7 @@ import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.queue.feed.LeasedMessage;
+import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DeclaredQueue;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * The consuming half of a {@link BrokerChannel}, for queues of both kinds. It applies the limits of the user, and knows what the
  * channel holds. Any thread; no method blocks.
  */
-final class ChannelConsumers {
+final class ChannelConsumers implements OpenCall {
     private static final String CALL = "Receive";
 
     private final NodeConsumers all;
@@ -169,8 +170,9 @@ final class ChannelConsumers {
         held.releaseOverdue();
     }
 
-    void checkPermissions() {
-        if (!all.node.access().isEnforced() || all.node.state().isLoading()) {
+    @Override
+    public void checkAgain() {
+        if (all.node.state().isLoading()) {
             return;
         }
         for (ChannelConsumer consumer : consumers) {

@@ -7,19 +7,15 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.security.UserRates;
 import io.holdfast.node.temporary.TemporaryQueues;
 import io.holdfast.v1.DeclaredQueue;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The consuming channels of this node. It checks their permissions again when users change, and regularly, and their timeouts. Any thread. */
+/** The consuming channels of this node. It checks their timeouts, and registers them as open calls. Any thread. */
 public final class NodeConsumers implements AutoCloseable {
     private static final long TIMEOUTS_MS = 1_000;
-
-    /** Credentials expire without a change of the users. */
-    private static final long PERMISSIONS_MS = 5_000;
 
     final NodeContext node;
     final UserRates rates;
@@ -27,25 +23,19 @@ public final class NodeConsumers implements AutoCloseable {
     final TemporaryQueues temporary;
 
     private final Set<ChannelConsumers> channels = ConcurrentHashMap.newKeySet();
-    private final List<RepeatedTask> rounds;
-    private final Runnable watcher = this::checkIfUsersChanged;
-
-    private volatile Object checkedUsers;
+    private final RepeatedTask timeouts;
 
     public NodeConsumers(NodeContext node, UserRates rates, LoggedQueues logged, TemporaryQueues temporary) {
         this.node = node;
         this.rates = rates;
         this.logged = logged;
         this.temporary = temporary;
-        checkedUsers = node.state().image().users();
-        node.state().watch(watcher);
-        rounds = List.of(
-                every(TIMEOUTS_MS, () -> channels.forEach(ChannelConsumers::releaseOverdue)),
-                every(PERMISSIONS_MS, this::checkPermissions));
-    }
-
-    private RepeatedTask every(long periodMs, Runnable task) {
-        return new RepeatedTask(task, () -> !channels.isEmpty(), periodMs, node.executor(), node.timer());
+        timeouts = new RepeatedTask(
+                () -> channels.forEach(ChannelConsumers::releaseOverdue),
+                () -> !channels.isEmpty(),
+                TIMEOUTS_MS,
+                node.executor(),
+                node.timer());
     }
 
     /**
@@ -59,27 +49,16 @@ public final class NodeConsumers implements AutoCloseable {
 
     void add(ChannelConsumers channel) {
         channels.add(channel);
+        node.access().openCalls().add(channel);
     }
 
     void remove(ChannelConsumers channel) {
         channels.remove(channel);
-    }
-
-    private void checkIfUsersChanged() {
-        Object users = node.state().image().users();
-        if (users != checkedUsers) {
-            checkedUsers = users;
-            node.executor().execute(this::checkPermissions);
-        }
-    }
-
-    private void checkPermissions() {
-        channels.forEach(ChannelConsumers::checkPermissions);
+        node.access().openCalls().remove(channel);
     }
 
     @Override
     public void close() {
-        node.state().unwatch(watcher);
-        rounds.forEach(RepeatedTask::close);
+        timeouts.close();
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.broker;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.node.exchange.TopologySession;
+import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.RequestContext;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,15 +15,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The channels and the exclusive queues of one connection. */
-final class Session implements BrokerSession {
+final class Session implements BrokerSession, OpenCall {
     /** Without a majority, no queue can be deleted. The deletion goes on after this time. */
     private static final long DELETION_SECONDS_MAX = 5;
 
     final String namespace;
     final long namespaceId;
-    final Supplier<RequestContext> contexts;
 
     private final Broker broker;
+    private final Supplier<RequestContext> contexts;
     private final TopologySession topology;
     private final Declarations declarations;
     private final Consumer<Refusal> revoked;
@@ -59,6 +60,15 @@ final class Session implements BrokerSession {
                 channels::remove);
         channels.add(channel);
         return channel;
+    }
+
+    @Override
+    public void checkAgain() {
+        try {
+            broker.parts.node().access().checkKnown(contexts.get().caller());
+        } catch (Refusal unknown) {
+            revoke(unknown);
+        }
     }
 
     /** Tells the owner once, unless it has closed the session. */

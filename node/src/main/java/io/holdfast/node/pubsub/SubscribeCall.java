@@ -6,6 +6,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.request.SubjectNames;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * One Subscribe call. It subscribes at the router, finds where the homes begin, confirms the subscription, and then sends live and stored
  * messages while the client reads. Any thread may call it; the steps run one at a time.
  */
-final class SubscribeCall {
+final class SubscribeCall implements OpenCall {
     /** While at most this much waits for the socket, the next response is prepared. */
     private static final int READY_BYTES = 256 << 10;
 
@@ -183,8 +184,13 @@ final class SubscribeCall {
         }
     }
 
+    /** The guard of its stream ends the call when the credentials expire. */
+    @Override
+    public void checkCredentials() {}
+
     /** Topics or permissions have changed. */
-    void metadataChanged() {
+    @Override
+    public void checkAgain() {
         inOrder(() -> {
             if (following != null) {
                 following.update(node.state().image());

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The Subscribe calls of a node. It passes the time and changes of the metadata on to them. Any thread. */
+/** The Subscribe calls of a node. It passes the time and changes of homes on to them. Any thread. */
 final class Subscriptions implements AutoCloseable {
     /** A sign of life follows a whole tick without a response, so after two ticks at the latest. */
     private static final long TICK_MS = 2_500;
@@ -52,22 +52,28 @@ final class Subscriptions implements AutoCloseable {
     }
 
     void subscribe(RequestContext context, SubscribeRequest request, ResponseStream<SubscribeResponse> to) {
-        SubscribeCall call = new SubscribeCall(shared, context, request, to, calls::remove);
+        SubscribeCall call = new SubscribeCall(shared, context, request, to, this::forget);
         calls.add(call);
+        shared.node.access().openCalls().add(call);
         if (isDraining) {
             call.end(draining());
         }
         call.start();
     }
 
+    private void forget(SubscribeCall call) {
+        calls.remove(call);
+        shared.node.access().openCalls().remove(call);
+    }
+
     private synchronized void stateChanged() {
         MetadataImage image = shared.node.state().image();
-        boolean concernsCalls = image.homes() != seen.homes() || image.users() != seen.users();
+        boolean concernsCalls = image.homes() != seen.homes();
         seen = image;
         if (concernsCalls && !calls.isEmpty() && isChangeDue.compareAndSet(false, true)) {
             shared.node.executor().execute(() -> {
                 isChangeDue.set(false);
-                calls.forEach(SubscribeCall::metadataChanged);
+                calls.forEach(SubscribeCall::checkAgain);
             });
         }
     }

@@ -27,12 +27,18 @@ public final class AccessControl {
     private final ClusterState state;
     private final boolean isEnforced;
     private final Audit audit;
+    private final OpenCallRegistry openCalls;
 
     /** @param isEnforced if false, every principal has all permissions, except to change system topics */
     public AccessControl(ClusterState state, boolean isEnforced, Audit audit) {
         this.state = state;
         this.isEnforced = isEnforced;
         this.audit = audit;
+        this.openCalls = new OpenCallRegistry(isEnforced);
+    }
+
+    public OpenCallRegistry openCalls() {
+        return openCalls;
     }
 
     /** Whether users and permissions are checked. */

@@ -15,9 +15,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.security.UserRates;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Router implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
-    /** Credentials expire without a change of the metadata, so sessions check them again in each period. */
+    /** Credentials expire without a change of the metadata, so publishers check them again in each period. */
     private static final long PERIOD_MS = 5_000;
 
     private static final long DRAIN_SECONDS_MAX = 5;
@@ -50,13 +48,9 @@ public final class Router implements AutoCloseable {
 
     private final FallbackTopic fallback;
     private final LogFeed feed;
-    /** The sessions that have subscribed, if permissions are checked. */
-    private final Set<SessionSubscriptions> guarded = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger period = new AtomicInteger();
     private final RepeatedTask periods;
-    private final Runnable watcher = this::checkIfUsersChanged;
-    private volatile Object checkedUsers;
     private volatile boolean isDraining;
     private volatile @Nullable BoundQueues queues;
 
@@ -95,8 +89,6 @@ public final class Router implements AutoCloseable {
         recentMetadata = new RecentMetadata(lease, timer::nanoTime);
         fallback = new FallbackTopic(node, recentMetadata);
         feed = new LogFeed(state, bus, this::relay, metrics, node.executor(), timer::nanoTime);
-        checkedUsers = state.image().users();
-        state.watch(watcher);
         periods = new RepeatedTask(this::nextPeriod, PERIOD_MS, node.executor(), node.timer());
     }
 
@@ -160,23 +152,6 @@ public final class Router implements AutoCloseable {
         period.incrementAndGet();
         writer.forgetDeletedTopics();
         feed.forgetRemovedReplicas();
-        guarded.forEach(SessionSubscriptions::checkAgain);
-    }
-
-    private void checkIfUsersChanged() {
-        Object users = node.state().image().users();
-        if (checkedUsers != users) {
-            checkedUsers = users;
-            node.executor().execute(() -> guarded.forEach(SessionSubscriptions::checkAgain));
-        }
-    }
-
-    void guard(SessionSubscriptions subscriptions) {
-        guarded.add(subscriptions);
-    }
-
-    void forget(SessionSubscriptions subscriptions) {
-        guarded.remove(subscriptions);
     }
 
     /** @throws Refusal if the node stops */
@@ -209,7 +184,6 @@ public final class Router implements AutoCloseable {
     @Override
     public void close() {
         periods.close();
-        node.state().unwatch(watcher);
         feed.close();
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.node.router;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.LiveReceiver;
+import io.holdfast.node.request.OpenCall;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.HashSet;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of one session. It ends those whose permission or login is gone. Any thread. */
-final class SessionSubscriptions {
+final class SessionSubscriptions implements OpenCall {
     private final Router router;
     private final SessionAccess access;
     /** Guarded by this object, like all that follows. */
@@ -21,8 +22,6 @@ final class SessionSubscriptions {
     private final Set<RouterSubscription> uncounted = new HashSet<>(0);
 
     private boolean isClosed;
-    /** The users as of the last check of all subscriptions. */
-    private @Nullable Object checkedUsers;
 
     SessionSubscriptions(Router router, SessionAccess access) {
         this.router = router;
@@ -52,7 +51,7 @@ final class SessionSubscriptions {
                 router.bus.subscribe(filter, group, wantsLogs, guarded == null ? receiver : guarded),
                 guarded,
                 onEnded);
-        if (!register(subscription, guarded != null, counts)) {
+        if (!register(subscription, counts)) {
             subscription.close();
         } else if (guarded != null && users != users()) {
             // The check after that change may have missed the subscription.
@@ -75,15 +74,13 @@ final class SessionSubscriptions {
     }
 
     /** Returns false if the session is closed. */
-    private synchronized boolean register(RouterSubscription subscription, boolean isGuarded, boolean counts) {
+    private synchronized boolean register(RouterSubscription subscription, boolean counts) {
         if (!isClosed) {
             open.add(subscription);
             if (!counts) {
                 uncounted.add(subscription);
             }
-            if (isGuarded) {
-                router.guard(this);
-            }
+            router.node.access().openCalls().add(this);
         }
         return !isClosed;
     }
@@ -94,15 +91,17 @@ final class SessionSubscriptions {
         return open.remove(subscription);
     }
 
-    void checkAgain() {
-        boolean isProven = access.isProven();
+    @Override
+    public void checkCredentials() {
+        if (!access.isProven()) {
+            checkAgain();
+        }
+    }
+
+    @Override
+    public void checkAgain() {
         List<RouterSubscription> all;
         synchronized (this) {
-            Object users = users();
-            if (isProven && users == checkedUsers) {
-                return;
-            }
-            checkedUsers = users;
             all = List.copyOf(open);
         }
         all.forEach(this::check);
@@ -121,7 +120,7 @@ final class SessionSubscriptions {
         List<RouterSubscription> all;
         synchronized (this) {
             isClosed = true;
-            router.forget(this);
+            router.node.access().openCalls().remove(this);
             all = List.copyOf(open);
         }
         all.forEach(RouterSubscription::close);

@@ -8,6 +8,7 @@ import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Need;
+import io.holdfast.node.request.OpenCallRegistry;
 import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.StreamOperation;
@@ -17,7 +18,6 @@ import io.holdfast.v1.SubjectServiceGrpc;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /**
  * Checks the permissions for each request before its operation runs, independent of the protocol. The node that receives a request from a
- * client checks it, not the node to which it is forwarded. Open streams and waiting requests are checked again when users or permissions
+ * client checks it, not the node to which it is forwarded. The open calls of all protocols are checked again when users or permissions
  * change, and regularly, because credentials expire. They are ended if their client has lost a permission or its credentials. Any thread.
  */
 public final class AccessGuard {
@@ -39,9 +39,8 @@ public final class AccessGuard {
     private final AccessTable table = new AccessTable();
     private final AccessControl access;
     private final UserRates rates;
-    private final Executor executor;
+    private final OpenCallRegistry open;
 
-    private final Set<OpenCall> open = ConcurrentHashMap.newKeySet();
     private volatile Object checkedUsers;
 
     /** @param timer its tasks only pass their work to the executor */
@@ -52,20 +51,17 @@ public final class AccessGuard {
                 new UserThrottles(state),
                 System::nanoTime,
                 (task, nanos) -> timer.schedule(() -> executor.execute(task), nanos, TimeUnit.NANOSECONDS));
-        this.executor = executor;
+        this.open = access.openCalls();
 
         this.checkedUsers = state.image().users();
         state.watch(() -> {
             if (checkedUsers != state.image().users()) {
                 checkedUsers = state.image().users();
-                checkOpen();
+                executor.execute(open::checkAgain);
             }
         });
-        timer.scheduleWithFixedDelay(this::checkOpen, EXPIRY_SECONDS, EXPIRY_SECONDS, TimeUnit.SECONDS);
-    }
-
-    private void checkOpen() {
-        executor.execute(() -> open.forEach(OpenCall::checkAgain));
+        timer.scheduleWithFixedDelay(
+                () -> executor.execute(open::checkCredentials), EXPIRY_SECONDS, EXPIRY_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The same registry, with a check for each service. */

@@ -3,6 +3,7 @@ package io.holdfast.node.security;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
+import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;

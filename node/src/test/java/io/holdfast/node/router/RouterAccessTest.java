@@ -163,7 +163,6 @@ class RouterAccessTest {
         Inbox replies = subscribe(anna, "_INBOX.anna.*");
 
         revoke(news);
-        scene.router.nextPeriod();
         node.publish(message("news.eu", "1"));
         node.publish(message("_INBOX.anna.1", "2"));
 
@@ -180,6 +179,7 @@ class RouterAccessTest {
         anna.publish(message("_INBOX.ben", "2"));
 
         isProven = false;
+        scene.router.node.access().openCalls().checkCredentials();
         scene.router.nextPeriod();
 
         assertThat(replies.ends).containsExactly(UNAUTHENTICATED);

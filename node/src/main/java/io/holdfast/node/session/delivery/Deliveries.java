@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Delivers messages to the sessions of this node. It passes the time and changes of the metadata on to them. Any thread. */
+/** Delivers messages to the sessions of this node. It passes the time and changes of homes on to them. Any thread. */
 public final class Deliveries implements AutoCloseable {
     private static final long TICK_MS = 1_000;
     private static final long SWEEP_MS = 20_000;
@@ -119,9 +119,9 @@ public final class Deliveries implements AutoCloseable {
             SessionRequest request,
             SessionListener listener) {
         Client client = new Client(request.clientId(), contexts, router, listener);
-        SessionDelivery session =
-                new SessionDelivery(resources, client, stored, request.receiveMax(), sessions::remove);
+        SessionDelivery session = new SessionDelivery(resources, client, stored, request.receiveMax(), this::forget);
         sessions.add(session);
+        resources.node().access().openCalls().add(session);
         return session.resume(stored)
                 .thenApply(ok -> session)
                 .exceptionallyAsync(
@@ -130,6 +130,11 @@ public final class Deliveries implements AutoCloseable {
                             throw Errors.refusal(failure);
                         },
                         listener.thread());
+    }
+
+    private void forget(SessionDelivery session) {
+        sessions.remove(session);
+        resources.node().access().openCalls().remove(session);
     }
 
     /** The sessions that do not fit into the response count as one that waits for all records. */
@@ -163,12 +168,12 @@ public final class Deliveries implements AutoCloseable {
 
     private synchronized void stateChanged() {
         MetadataImage image = resources.image();
-        boolean concernsSessions = image.homes() != seen.homes() || image.users() != seen.users();
+        boolean concernsSessions = image.homes() != seen.homes();
         seen = image;
         if (concernsSessions && !sessions.isEmpty() && isChangeDue.compareAndSet(false, true)) {
             resources.node().executor().execute(() -> {
                 isChangeDue.set(false);
-                sessions.forEach(SessionDelivery::metadataChanged);
+                sessions.forEach(SessionDelivery::checkAgain);
             });
         }
     }

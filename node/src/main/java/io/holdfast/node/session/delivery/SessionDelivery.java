@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LogPlace;
+import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.session.client.Answer;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.client.Subscription;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * The subscriptions of one connection's session, and the messages for its client. Only on {@link SessionListener#thread}; no method blocks.
  * Futures complete on any thread, and fail with a {@link Refusal}.
  */
-public final class SessionDelivery {
+public final class SessionDelivery implements OpenCall {
     /** Of all topics that a new subscription makes its session follow. */
     static final int PARTITIONS_MAX = 4_096;
 
@@ -417,8 +418,13 @@ public final class SessionDelivery {
         });
     }
 
-    /** Any thread. */
-    void metadataChanged() {
+    /** Its live subscriptions end the connection when the credentials expire. */
+    @Override
+    public void checkCredentials() {}
+
+    /** Decides again which topics the session reads. Any thread. */
+    @Override
+    public void checkAgain() {
         ifWorking(() -> {
             supplies.log.update();
             members().forEach(ShareMember::update);
