@@ -27,7 +27,7 @@ class TenantCallsIT extends TwoTenants {
             PublisherGrpc.getServiceDescriptor().getMethods(),
             SubscriberGrpc.getServiceDescriptor().getMethods()));
 
-    private static Map<String, MethodDescriptor<?, ?>> byName(Iterable<MethodDescriptor<?, ?>> methods) {
+    static Map<String, MethodDescriptor<?, ?>> byName(Iterable<MethodDescriptor<?, ?>> methods) {
         return Maps.uniqueIndex(methods, MethodDescriptor::getBareMethodName);
     }
 

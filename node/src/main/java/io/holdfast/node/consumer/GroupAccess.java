@@ -69,7 +69,7 @@ public final class GroupAccess {
         return access.may(context.principal(), Need.group(Action.ACTION_DESCRIBE, group));
     }
 
-    public boolean maySeeTopic(RequestContext context, String topic) {
+    private boolean maySeeTopic(RequestContext context, String topic) {
         return access.may(context.principal(), Need.topic(Action.ACTION_DESCRIBE, topic));
     }
 
