@@ -340,6 +340,7 @@ class ArchitectureTest {
                 "server",
                 "message",
                 "request",
+                "response",
                 "health",
                 "placement",
                 "replica",

@@ -2,8 +2,10 @@ package io.holdfast.node;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryKind;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
@@ -16,6 +18,7 @@ import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.node.server.NodeOperations;
 import io.holdfast.node.tls.CertificateFiles;
@@ -44,6 +47,7 @@ final class NodeFoundation {
     final PrometheusRegistry figures = new PrometheusRegistry();
     final NodeThreads threads;
     final MemoryBudget memory;
+    final ResponseBudget responses;
     final StateTables tables;
     final NodeIdentity identity;
     final Greetings greetings;
@@ -69,6 +73,8 @@ final class NodeFoundation {
         disk = new DiskSpace(data, config.diskFreeBytesMin());
         threads = steps.started("threads", new NodeThreads());
         memory = new MemoryBudget(Runtime.getRuntime().maxMemory(), DirectMemory.max(), threads.requests);
+        responses = new ResponseBudget(
+                memory.share(MemoryUse.RESPONSES), threads.requests, Timer.of(threads.timer, threads.requests));
         MemoryGauges.register(figures, memory);
         LOG.info(
                 "has {} MiB of heap and {} MiB of direct memory; its budget is {} MiB and {} MiB of them",

@@ -103,7 +103,8 @@ final class NodeServices {
                                 .around(operations.remembering(base.server))),
                 threads.requests,
                 threads.timer,
-                base.memory);
+                base.memory,
+                base.responses);
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);

@@ -20,7 +20,7 @@ public enum MemoryUse {
     PROPOSALS(MemoryKind.HEAP, 5, 20),
 
     /** Stored records on their way to clients. */
-    RESPONSES(MemoryKind.HEAP, 10, 40),
+    RESPONSES(MemoryKind.HEAP, 10, 50),
 
     /** Live messages that wait for subscribers. */
     LIVE(MemoryKind.HEAP, 4, 40),

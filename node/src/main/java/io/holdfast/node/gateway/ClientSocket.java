@@ -7,6 +7,8 @@ import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.response.Outlet;
+import io.holdfast.node.server.SocketOutlet;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** What the node knows of a client's connection in any protocol: where it comes from, and for which users it counts. Any thread. */
 public final class ClientSocket {
     private final Channel channel;
+    private final SocketOutlet outlet;
     private final UserConnections.Connection counted;
     private final RequestMemory memory;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -27,6 +30,8 @@ public final class ClientSocket {
 
     public ClientSocket(Channel channel, UserConnections users, RequestMemory memory) {
         this.channel = channel;
+        this.outlet = new SocketOutlet(channel);
+        channel.pipeline().addFirst(outlet);
         this.counted = users.opened();
         this.memory = memory;
         channel.closeFuture().addListener(done -> {
@@ -37,6 +42,10 @@ public final class ClientSocket {
 
     public Channel channel() {
         return channel;
+    }
+
+    public Outlet outlet() {
+        return outlet;
     }
 
     /** The address of the client, without its port. */

@@ -4,6 +4,7 @@ import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.node.response.ResponseBudget;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -24,7 +25,8 @@ public record NodeContext(
         ApiRegistry api,
         Executor executor,
         ScheduledExecutorService timer,
-        MemoryBudget memory) {
+        MemoryBudget memory,
+        ResponseBudget responses) {
 
     /** The context of a request that this node makes on its own behalf. */
     public RequestContext ownRequest() {

@@ -11,6 +11,7 @@ import io.holdfast.node.pubsub.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.AbortTransactionResponse;
 import io.holdfast.v1.CommitTransactionResponse;
 import io.holdfast.v1.ErrorReason;
@@ -45,7 +46,8 @@ class NodeTransactionsTest {
                     null,
                     Runnable::run,
                     null,
-                    TestMemory.ofDefaultNode()),
+                    TestMemory.ofDefaultNode(),
+                    TestResponses.ample()),
             new Coordinator(),
             (task, delayNanos) -> task.run());
 

@@ -13,6 +13,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.node.router.LiveRouter;
 import io.holdfast.node.router.Router;
 import io.holdfast.node.security.AccessGuard;
@@ -64,7 +65,8 @@ public final class EmbeddedGateways {
                         null,
                         threads,
                         threads,
-                        TestMemory.ofDefaultNode()),
+                        TestMemory.ofDefaultNode(),
+                        TestResponses.ample()),
                 operations,
                 null,
                 null,
@@ -92,7 +94,8 @@ public final class EmbeddedGateways {
                 null,
                 Runnable::run,
                 timer,
-                TestMemory.ofDefaultNode());
+                TestMemory.ofDefaultNode(),
+                TestResponses.ample());
         router = LiveRouter.of(node, new LiveBus(config.live(), TestMemory.ofDefaultNode(), registry), guard.rates());
         return new GatewayContext(node, new GatewayOperations(guard), null, router, null, null, null);
     }

@@ -14,6 +14,7 @@ import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
@@ -87,7 +88,18 @@ class BatchWriterTest {
     /** Sends the request as a client that has no permissions. */
     private void produce() {
         NodeContext node = new NodeContext(
-                null, state, null, access, null, null, null, null, Runnable::run, null, TestMemory.ofDefaultNode());
+                null,
+                state,
+                null,
+                access,
+                null,
+                null,
+                null,
+                null,
+                Runnable::run,
+                null,
+                TestMemory.ofDefaultNode(),
+                TestResponses.ample());
         new KafkaProduce(new GatewayContext(node, null, null, null, null, null, new BatchWriter(state, access, null)))
                 .produce(
                         new RequestContext(Caller.ANONYMOUS, "", 0, false, true, new CompletableFuture<>()),

@@ -28,6 +28,7 @@ import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.node.security.AccessGuard;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
@@ -100,7 +101,8 @@ final class RouterScene {
                         null,
                         time,
                         never,
-                        TestMemory.ofDefaultNode()),
+                        TestMemory.ofDefaultNode(),
+                        TestResponses.ample()),
                 bus,
                 new AccessGuard(access, state, time, never).rates(),
                 log,

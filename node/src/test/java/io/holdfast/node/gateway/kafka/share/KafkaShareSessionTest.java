@@ -21,6 +21,7 @@ import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollResponse;
@@ -76,7 +77,8 @@ class KafkaShareSessionTest {
                 null,
                 Runnable::run,
                 null,
-                TestMemory.ofDefaultNode());
+                TestMemory.ofDefaultNode(),
+                TestResponses.ample());
         return new GatewayContext(node, operations, null, null, null, null, null);
     }
 

@@ -1,0 +1,65 @@
+package io.holdfast.node.response;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A client's connection, as the {@link ResponseBudget} knows it: how much it holds, and how fast it reads. Any thread. */
+public final class Recipient {
+    /** One fast response proves little, because the socket's buffer may have taken it. */
+    private static final long SLOW_FOR_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    final ResponseBudget budget;
+    final Supplier<String> owner;
+
+    // Guarded by the budget.
+    /** Outlasts a request, so that a client that polls keeps its place among the waiters. */
+    final Map<SizeClass, Long> unservedSinceNanos = new HashMap<>();
+
+    long heldBytes;
+    boolean isSlow;
+    private long slowNanos;
+
+    Recipient(ResponseBudget budget, Supplier<String> owner) {
+        this.budget = budget;
+        this.owner = owner;
+    }
+
+    /**
+     * Reserves memory for a read. Null if the caller has to wait.
+     *
+     * @param bytesMin what the next record needs; 1 if that is unknown
+     * @param bytesMax granted only while much memory is free
+     */
+    public @Nullable Reservation tryReserve(long bytesMin, long bytesMax) {
+        return budget.tryReserve(this, bytesMin, bytesMax);
+    }
+
+    /** Like {@link #tryReserve}, but waits, and then completes on the executor. Cancel the future to stop waiting. */
+    public CompletableFuture<Reservation> reserve(long bytesMin, long bytesMax) {
+        return budget.reserve(this, bytesMin, bytesMax);
+    }
+
+    /** Counts bytes that exist already. */
+    public Reservation count(long bytes) {
+        Reservation counted = emptyReservation();
+        counted.resize(bytes);
+        return counted;
+    }
+
+    public Reservation emptyReservation() {
+        return new Reservation(this);
+    }
+
+    void readsSlowly(long nowNanos) {
+        isSlow = true;
+        slowNanos = nowNanos;
+    }
+
+    void hasRead(long nowNanos) {
+        isSlow &= nowNanos - slowNanos < SLOW_FOR_NANOS;
+    }
+}

@@ -1,0 +1,80 @@
+package io.holdfast.node.server;
+
+import io.holdfast.node.response.Outlet;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.nio.AbstractNioChannel;
+
+/** Measures how many bytes the kernel has taken from a channel. It must be the first handler of the pipeline. Any thread. */
+public final class SocketOutlet extends ChannelOutboundHandlerAdapter implements Outlet {
+    private final Channel channel;
+    private volatile long sentBytes;
+
+    // On the event loop.
+    private long writtenBytes;
+    private long flushedBytes;
+
+    public SocketOutlet(Channel channel) {
+        this.channel = channel;
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        writtenBytes += bytesOf(message);
+        context.write(message, promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        flushedBytes = writtenBytes;
+        context.flush();
+    }
+
+    /** As of the call before. */
+    @Override
+    public long sentBytes() {
+        channel.eventLoop().submit(this::measure);
+        return sentBytes;
+    }
+
+    private long measure() throws Exception {
+        writeWhatFits(channel);
+        ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
+        long[] sent = {flushedBytes};
+        if (waiting != null) {
+            waiting.forEachFlushedMessage(message -> {
+                sent[0] -= bytesOf(message);
+                return true;
+            });
+        }
+        sentBytes = sent[0];
+        return sent[0];
+    }
+
+    /**
+     * Linux reports a socket as writable only when a third of its buffer is free, which can be megabytes. Without this call, a slow client
+     * would look like one that has stopped. On the event loop.
+     */
+    static void writeWhatFits(Channel channel) {
+        if (channel.isActive() && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
+            socket.forceFlush();
+        }
+    }
+
+    private static int bytesOf(Object message) {
+        return message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+    }
+
+    /** Bypasses TLS and WebSocket, which would first wait until the client has read their last frame. */
+    @Override
+    public void evict() {
+        ChannelHandlerContext first = channel.pipeline().context(this);
+        if (first != null) {
+            first.close();
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.holdfast.node.response;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.router.SteppedTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ResponseBudgetTest {
+    private static final int MIB = 1 << 20;
+    private static final int LARGEST = 17 * MIB;
+
+    private final MemoryShare share = MemoryShare.of(160 * MIB);
+    private final SteppedTime timer = new SteppedTime();
+    private final ResponseBudget budget = new ResponseBudget(share, timer, timer);
+
+    /** Asks for one response, and reads it at a fixed speed without ever finishing. */
+    private final class Reader implements Outlet {
+        final CompletableFuture<Reservation> granted;
+        final long bytesPerSecond;
+        boolean isEvicted;
+
+        Reader(Recipient recipient, int bytesMin, long bytesPerSecond) {
+            this.bytesPerSecond = bytesPerSecond;
+            granted = recipient.reserve(bytesMin, MIB);
+            granted.thenAccept(memory -> memory.sending(this));
+        }
+
+        @Override
+        public long sentBytes() {
+            return TimeUnit.NANOSECONDS.toSeconds(timer.nanoTime()) * bytesPerSecond;
+        }
+
+        @Override
+        public void evict() {
+            isEvicted = true;
+            leave();
+        }
+
+        void leave() {
+            if (!granted.cancel(false)) {
+                granted.join().close();
+            }
+        }
+    }
+
+    private Recipient connection() {
+        return budget.recipient(() -> "ann");
+    }
+
+    private List<Reader> crowd(int bytesMin, long bytesPerSecond) {
+        return Stream.generate(() -> new Reader(connection(), bytesMin, bytesPerSecond))
+                .limit(1000)
+                .toList();
+    }
+
+    private void pass(int seconds) {
+        timer.pass(Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    void shouldGrantSmallResponsesWhileCrowdsWaitForLargerOnes() {
+        List<Reader> all = Stream.of(LARGEST, MIB, 100_000, 1)
+                .flatMap(bytes -> crowd(bytes, 0).stream())
+                .toList();
+
+        try (Reservation small = connection().tryReserve(1, MIB)) {
+            assertThat(small.bytes()).isBetween(4096L, MIB - 1L);
+            assertThat(share.used()).isLessThanOrEqualTo(share.bytesMax());
+        }
+
+        all.forEach(Reader::leave);
+        pass(1);
+        assertThat(share.used()).isZero();
+    }
+
+    @Test
+    void shouldServeTheNewestAndTheOldestWaiterWhenHoldersHaveStopped() {
+        Reader oldest = crowd(LARGEST, 0).stream()
+                .filter(one -> !one.granted.isDone())
+                .findFirst()
+                .orElseThrow();
+        CompletableFuture<Reservation> newest = connection().reserve(LARGEST, LARGEST);
+
+        pass(9);
+        assertThat(newest).isNotDone();
+        pass(3);
+
+        assertThat(newest).isCompleted();
+        assertThat(oldest.granted).isCompleted();
+    }
+
+    @Test
+    void shouldEvictNobodyWhileNobodyWaits() {
+        Reader stopped = new Reader(connection(), LARGEST, 0);
+
+        pass(60);
+
+        assertThat(stopped.isEvicted).isFalse();
+    }
+
+    @Test
+    void shouldKeepSlowReadersThatMakeProgress() {
+        List<Reader> slow = crowd(MIB, 20_000);
+
+        pass(40);
+
+        assertThat(slow).noneMatch(one -> one.isEvicted);
+    }
+
+    @Test
+    void shouldLeaveVerySlowReadersOnlyHalfOfTheirClass() {
+        List<Reader> verySlow = crowd(LARGEST, 1000);
+        CompletableFuture<Reservation> newest = connection().reserve(LARGEST, LARGEST);
+
+        pass(40);
+
+        assertThat(newest).isCompleted();
+        assertThat(verySlow.get(0).isEvicted).isFalse();
+    }
+
+    @Test
+    void shouldKeepMemoryFromReadersThatAreKnownAsSlow() {
+        List<Recipient> slow = Stream.generate(this::connection).limit(200).toList();
+        List<Reader> first = slow.stream().map(one -> new Reader(one, 1, 1000)).toList();
+        pass(2);
+        first.forEach(Reader::leave);
+
+        slow.forEach(one -> one.reserve(MIB, MIB));
+
+        assertThat(connection().tryReserve(MIB, MIB)).isNotNull();
+    }
+
+    @Test
+    void shouldLetNeitherOneConnectionNorOneOwnerTakeAll() {
+        Recipient greedy = connection();
+        for (int stream = 0; stream < 1000; stream++) {
+            greedy.reserve(MIB, MIB);
+        }
+        assertThat(connection().tryReserve(MIB, MIB)).isNotNull();
+
+        crowd(MIB, 0);
+
+        assertThat(connection().tryReserve(MIB, MIB)).isNull();
+        assertThat(budget.recipient(() -> "bob").tryReserve(MIB, MIB)).isNotNull();
+    }
+
+    @Test
+    void shouldCountMovedBytesOnceAndNoneAfterClosing() {
+        Reservation whole = connection().count(1000);
+        Reservation part = whole.split(400, connection());
+        assertThat(share.used()).isEqualTo(1000);
+
+        whole.close();
+        whole.resize(5000);
+        assertThat(share.used()).isEqualTo(400);
+
+        whole.replaceBy(part);
+        assertThat(share.used()).isZero();
+    }
+}
