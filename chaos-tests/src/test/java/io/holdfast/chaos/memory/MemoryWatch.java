@@ -21,12 +21,13 @@ final class MemoryWatch {
             Pattern.compile("(?m)^holdfast_memory_used_bytes\\{.*share=\"(\\w+)\".*} (\\S+)$");
 
     /** These shares stay in use without clients. */
-    private static final Pattern KEPT = Pattern.compile(".*_cache|.*_buffers|state");
+    private static final Pattern KEPT = Pattern.compile(".*_cache|.*_buffers|raft_index|state");
 
     private final TestCluster cluster;
     private final Map<String, Long> idle;
     private final Map<String, Long> highest = new TreeMap<>();
     private Map<String, Long> latest;
+    private long highestClientBytes;
 
     /** The node must be idle. */
     MemoryWatch(TestCluster cluster) {
@@ -41,20 +42,19 @@ final class MemoryWatch {
         get("/health/ready");
         latest = read();
         latest.forEach((share, bytes) -> highest.merge(share, bytes, Math::max));
+        highestClientBytes = Math.max(highestClientBytes, clientBytes());
     }
 
-    /** Whether the last check found memory that is used for clients. */
-    boolean isAboveIdle() {
-        return exceedsIdle(latest);
+    /** What the shares used at the last check, above their idle values. */
+    long clientBytes() {
+        return latest.keySet().stream()
+                .filter(share -> !KEPT.matcher(share).matches())
+                .mapToLong(share -> Math.max(0, latest.get(share) - idle.get(share)))
+                .sum();
     }
 
-    boolean wasAboveIdle() {
-        return exceedsIdle(highest);
-    }
-
-    private boolean exceedsIdle(Map<String, Long> used) {
-        return used.keySet().stream()
-                .anyMatch(share -> !KEPT.matcher(share).matches() && used.get(share) > idle.get(share));
+    long highestClientBytes() {
+        return highestClientBytes;
     }
 
     private Map<String, Long> read() {

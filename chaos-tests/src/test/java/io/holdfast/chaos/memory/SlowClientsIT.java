@@ -58,6 +58,7 @@ class SlowClientsIT {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<ProtocolLoad> loads = new ArrayList<>();
+    private final Stopwatch time = Stopwatch.createStarted();
     private MemoryWatch memory;
 
     @AfterEach
@@ -138,7 +139,7 @@ class SlowClientsIT {
 
             serveBesideSlowClients();
 
-            watchUntil("the gauges to return to idle", () -> !memory.isAboveIdle());
+            watchUntil("the gauges to return to idle", () -> memory.clientBytes() == 0);
             loads.forEach(ProtocolLoad::assertNothingLost);
             loads.forEach(ProtocolLoad::deleteTopic);
             assertThat(log()).noneMatch(line -> line.matches(".*(OutOf\\w*MemoryError|LEAK:).*"));
@@ -169,7 +170,7 @@ class SlowClientsIT {
             sendUntil(
                     "the slow clients to get messages and memory",
                     () -> stay.elapsed(SECONDS) >= STAY_SECONDS
-                            && memory.wasAboveIdle()
+                            && memory.highestClientBytes() > 0
                             && loads.stream().allMatch(ProtocolLoad::haveReadersReceived));
         }
     }
@@ -203,7 +204,7 @@ class SlowClientsIT {
     }
 
     private String report(String title) {
-        return title + "\n" + Joiner.on('\n').join(loads) + "\n" + memory;
+        return title + " after " + time + "\n" + Joiner.on('\n').join(loads) + "\n" + memory;
     }
 
     private static List<String> log() throws IOException {
