@@ -34,6 +34,8 @@ public enum MemoryUse {
     /** Dead letters on their way. */
     DEAD_LETTERS(MemoryKind.HEAP, 2, 10),
 
+    /** Records on their way from topics to bound queues. */
+    RELAYS(MemoryKind.HEAP, 1, 15),
     /** Records in open requests to the endpoints of push groups. */
     PUSH(MemoryKind.HEAP, 2, 20),
 

@@ -1,6 +1,8 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.message.DeadLetterRoute;
@@ -28,11 +30,10 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
 
     private final CompletableFuture<Started> started = new CompletableFuture<>();
     private final Executor executor;
-    private final long bytesMax;
+    private final MemoryShare memory;
 
     // Guarded by this object.
     private final Map<Origin, Letters> underWay = new HashMap<>();
-    private long allBytes;
 
     private record Started(BrokerParts parts, Courier courier) {}
 
@@ -51,7 +52,9 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
     /** Queues start before the {@link Broker}. Their letters wait for it. */
     public DeadLetterPublisher(NodeContext node) {
         executor = node.executor();
-        bytesMax = node.config().limits().nodeBytesInFlightMax() / 2;
+        memory = node.memory()
+                .share(MemoryUse.DEAD_LETTERS)
+                .limitTo(node.config().limits().nodeBytesInFlightMax() / 2);
     }
 
     void start(BrokerParts parts) {
@@ -73,7 +76,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
             Cause cause,
             Attempts attempts) {
         Origin origin = new Origin(namespace, queue);
-        long bytes = Allowance.bytes(message);
+        long bytes = MessageSizes.bytes(message);
         Letters letters = take(origin, bytes);
         if (letters == null) {
             return CompletableFuture.failedFuture(Refusal.later(
@@ -93,22 +96,19 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                 .thenApply(known -> result(known, attempts));
     }
 
-    /** Null if no memory is left. No letter is too large while some is. */
+    /** Null if no memory is left. */
     private synchronized @Nullable Letters take(Origin origin, long bytes) {
-        if (allBytes >= bytesMax) {
+        Letters known = underWay.get(origin);
+        if ((known != null && known.bytes + bytes > memory.bytesMax() / 2) || !memory.tryTake(bytes)) {
             return null;
         }
         Letters letters = underWay.computeIfAbsent(origin, absent -> new Letters());
-        if (letters.bytes > bytesMax / 2) {
-            return null;
-        }
         letters.bytes += bytes;
-        allBytes += bytes;
         return letters;
     }
 
     private synchronized void giveBack(Origin origin, Letters letters, long bytes) {
-        allBytes -= bytes;
+        memory.release(bytes);
         letters.bytes -= bytes;
         if (letters.bytes == 0) {
             underWay.remove(origin);

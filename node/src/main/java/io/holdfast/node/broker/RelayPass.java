@@ -1,6 +1,8 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -12,6 +14,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,6 +40,7 @@ final class RelayPass {
     private final Predicate<Copy> isWanted;
     private final Courier courier;
     private final Line line;
+    private final MemoryShare memory;
     private final List<CompletableFuture<?>> sent = new ArrayList<>();
     private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
     private int recordsLeft;
@@ -60,6 +64,7 @@ final class RelayPass {
         this.replica = replica;
         this.isWanted = isWanted;
         recordsLeft = recordsMax;
+        memory = parts.node().memory().share(MemoryUse.RELAYS);
         courier = parts.newCourier(parts.node()::ownRequest);
         line = new Line(parts.node().executor());
     }
@@ -68,7 +73,7 @@ final class RelayPass {
      * Blocks for the disk.
      *
      * @param ranges of the records that are due; the first begins below {@code until}
-     * @throws Refusal if the records cannot be read
+     * @throws Refusal if the records cannot be read, or the node has no memory for the first
      */
     CompletableFuture<Result> run(List<OffsetRange> ranges, long until) {
         TopicRow topic =
@@ -87,6 +92,9 @@ final class RelayPass {
                         relay(topic, record, offset);
                     }
                 });
+        if (firstLeftOut == ranges.get(0).from()) {
+            throw Refusal.of(ErrorReason.ERROR_REASON_OVERLOADED, "too many records are on their way to bound queues");
+        }
         Result result = new Result(Math.min(read, firstLeftOut), misses);
         return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).thenApply(ok -> result);
     }
@@ -108,10 +116,17 @@ final class RelayPass {
             if (copies.isEmpty()) {
                 return;
             }
-            bytesLeft -= Allowance.bytes(record) * copies.size();
+            long bytes = MessageSizes.bytes(record, copies.size());
+            if (!memory.tryTake(bytes)) {
+                bytesLeft = 0;
+                firstLeftOut = offset;
+                return;
+            }
+            bytesLeft -= MessageSizes.bytes(record) * copies.size();
             for (Copy copy : copies) {
                 all = all.thenCombine(send(copy, offset), Fate::and);
             }
+            all = all.whenComplete((fate, failure) -> memory.release(bytes));
         } catch (Refusal invalid) {
             all = CompletableFuture.completedFuture(Fate.UNFIT);
         }

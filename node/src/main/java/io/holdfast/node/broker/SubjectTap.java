@@ -1,6 +1,8 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveTap;
@@ -14,13 +16,13 @@ final class SubjectTap implements LiveTap {
     private final BrokerParts parts;
     private final SubjectRoutes routes;
     private final Courier courier;
-    private final Allowance memory;
+    private final MemoryShare memory;
 
     SubjectTap(BrokerParts parts, SubjectRoutes routes) {
         this.parts = parts;
         this.routes = routes;
         courier = parts.newCourier(parts.node()::ownRequest);
-        memory = new Allowance(parts.node().config().limits().nodeBytesInFlightMax() / 4);
+        memory = parts.node().memory().share(MemoryUse.RELAYS);
     }
 
     @Override
@@ -40,10 +42,10 @@ final class SubjectTap implements LiveTap {
             parts.metrics().fromSubject(Fate.UNFIT);
             return true;
         }
-        long bytes = Allowance.bytes(live.record()) * copies.size();
-        if (memory.take(bytes)) {
+        long bytes = MessageSizes.bytes(live.record(), copies.size());
+        if (memory.tryTake(bytes)) {
             courier.sendAtOnce(copies).thenAccept(fate -> {
-                memory.giveBack(bytes);
+                memory.release(bytes);
                 parts.metrics().fromSubject(fate);
             });
         } else if (!copies.isEmpty()) {

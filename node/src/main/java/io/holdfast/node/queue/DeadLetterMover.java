@@ -1,6 +1,8 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.ProducerIdSpace;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.DeadLetterSource;
@@ -10,10 +12,8 @@ import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.DrainingGroupRow;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.LargeWork;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
@@ -44,14 +44,17 @@ final class DeadLetterMover {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
     private static final int LETTERS_MAX = 500;
 
+    /** About the heap for the objects and the added headers of a letter. */
+    private static final int LETTER_BYTES = 1 << 10;
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClusterState state;
     private final DeadLetterWriter writer;
     private final RoutedLetters routed;
     private final QueueMetrics metrics;
-    /** No move waits for a turn, because it would keep its records in memory. */
-    private final LargeWork large;
+    /** No move waits for it, because it would keep its records in memory. */
+    private final MemoryShare memory;
     /** Moves in progress. After a failure, {@link #notBefore} delays the next attempt. */
     private final Set<Move> moving = ConcurrentHashMap.newKeySet();
 
@@ -60,12 +63,16 @@ final class DeadLetterMover {
     private record Move(GroupId partition, long queueGroupId) {}
 
     DeadLetterMover(
-            ClusterState state, Limits limits, DeadLetterWriter writer, RoutedLetters routed, QueueMetrics metrics) {
+            ClusterState state,
+            MemoryShare memory,
+            DeadLetterWriter writer,
+            RoutedLetters routed,
+            QueueMetrics metrics) {
         this.routed = routed;
         this.state = state;
         this.writer = writer;
         this.metrics = metrics;
-        this.large = new LargeWork(limits.batchBytesMax(), 1, 0, Runnable::run);
+        this.memory = memory;
     }
 
     /** Starts to move the dead records of a partition, in the background. */
@@ -128,23 +135,41 @@ final class DeadLetterMover {
             return CompletableFuture.completedFuture(false);
         }
         return writer.topic(image, current)
-                .thenCompose(topic -> source.oldest(
-                                group.getGroupId(), topic.getTopicId(), image.nextTopicId(), LETTERS_MAX)
-                        .thenCompose(letters -> letters.isEmpty()
-                                ? CompletableFuture.completedFuture(false)
-                                : appendSome(replica, group, topic, letters).thenCompose(next -> {
-                                    metrics.deadMoved.inc(
-                                            next - letters.get(0).dead().getNumber());
-                                    return source.moved(group.getGroupId(), next)
-                                            .thenApply(ok -> true);
-                                })));
+                .thenCompose(
+                        topic -> source.oldest(group.getGroupId(), topic.getTopicId(), image.nextTopicId(), LETTERS_MAX)
+                                .thenCompose(letters -> letters.isEmpty()
+                                        ? CompletableFuture.completedFuture(false)
+                                        : moveWithinMemory(replica, group, topic, letters)));
+    }
+
+    private CompletableFuture<Boolean> moveWithinMemory(
+            PartitionReplica replica, GroupRow group, TopicRow topic, List<DeadLetter> read) {
+        List<DeadLetter> letters =
+                read.stream().takeWhile(letter -> memory.tryTake(bytes(letter))).toList();
+        if (letters.isEmpty()) {
+            throw Refusal.of(ErrorReason.ERROR_REASON_OVERLOADED, "too many dead letters are on their way");
+        }
+        long bytes = letters.stream().mapToLong(DeadLetterMover::bytes).sum();
+        long first = letters.get(0).dead().getNumber();
+        return appendSome(replica, group, topic, letters)
+                .whenComplete((next, failure) -> memory.release(bytes))
+                .thenCompose(next -> {
+                    metrics.deadMoved.inc(next - first);
+                    return replica.queues().coordinator().deadLetters().moved(group.getGroupId(), next);
+                })
+                .thenApply(ok -> true);
+    }
+
+    private static long bytes(DeadLetter letter) {
+        LogRecord content = letter.content();
+        return LETTER_BYTES + (content == null ? 0 : content.sizeInBytes());
     }
 
     /** Tries again with fewer letters if the topic is full, because a group of that topic may have no room for so many, ever. */
     private CompletableFuture<Long> appendSome(
             PartitionReplica replica, GroupRow group, TopicRow topic, List<DeadLetter> letters) {
-        LogRecord first = letters.get(0).content();
-        return large.run(first == null ? 0 : first.sizeInBytes(), () -> append(replica, group, topic, letters))
+        return CompletableFuture.completedFuture(letters)
+                .thenCompose(all -> append(replica, group, topic, all))
                 .exceptionallyCompose(failure ->
                         letters.size() > 1 && Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_TOPIC_FULL
                                 ? appendSome(replica, group, topic, letters.subList(0, letters.size() / 2))

@@ -1,6 +1,7 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.metadata.ClusterState;
@@ -50,7 +51,11 @@ public final class QueueServices implements AutoCloseable {
         DeadLetterWriter writer = new DeadLetterWriter(node, log.appends());
         temporaryLetters = new TemporaryLetters(exchanges, writer, node.executor());
         DeadLetterMover mover = new DeadLetterMover(
-                state, log.appends().limits(), writer, new RoutedLetters(state, exchanges), metrics);
+                state,
+                node.memory().share(MemoryUse.DEAD_LETTERS),
+                writer,
+                new RoutedLetters(state, exchanges),
+                metrics);
         drains = new GroupDrains(node);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
         sweeps = new SweepTicker(state, node.executor(), node.timer());

@@ -75,15 +75,19 @@ final class RoutedLetters {
                 break; // the next letter could succeed, and would then precede this one
             }
         }
+        // The content of a letter counts only until its answer, and must not be kept for longer.
+        List<DeadLetter> sent = letters.stream()
+                .map(one -> new DeadLetter(one.dead(), one.epoch(), one.sequence(), null, 0))
+                .toList();
         CompletableFuture<Void> all = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
         return all.exceptionally(reportedBelow -> null)
                 .thenApply(ok -> answers.stream()
                         .takeWhile(answer -> !answer.isCompletedExceptionally())
                         .map(CompletableFuture::join)
                         .toList())
-                .thenCompose(results -> results.isEmpty() ? all : note(replica, group, letters, results))
+                .thenCompose(results -> results.isEmpty() ? all : note(replica, group, sent, results))
                 .thenCompose(ok -> all)
-                .thenApply(ok -> !letters.isEmpty());
+                .thenApply(ok -> !answers.isEmpty());
     }
 
     private CompletableFuture<Result> send(PartitionReplica replica, GroupRow group, DeadLetter letter) {

@@ -2,21 +2,15 @@ package io.holdfast.node.broker;
 
 import io.holdfast.node.message.Message;
 import io.holdfast.record.LogRecord;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds the memory of messages whose senders cannot be paused. Any thread. */
-final class Allowance {
+/** Estimates the heap that a message occupies. */
+final class MessageSizes {
     /** About the heap that the objects of a message, and of each header, take. */
     private static final int MESSAGE_BYTES = 512;
 
     private static final int HEADER_BYTES = 128;
 
-    private final long bytesMax;
-    private final AtomicLong bytes = new AtomicLong();
-
-    Allowance(long bytesMax) {
-        this.bytesMax = bytesMax;
-    }
+    private MessageSizes() {}
 
     static long bytes(Message message) {
         return MESSAGE_BYTES
@@ -32,16 +26,8 @@ final class Allowance {
                 + (long) HEADER_BYTES * record.headers().size();
     }
 
-    /** Succeeds while anything is left, so that no message is too large. */
-    boolean take(long wanted) {
-        if (bytes.getAndAdd(wanted) < bytesMax) {
-            return true;
-        }
-        giveBack(wanted);
-        return false;
-    }
-
-    void giveBack(long taken) {
-        bytes.addAndGet(-taken);
+    /** With the copies for its queues, which share one further body. */
+    static long bytes(LogRecord record, int copies) {
+        return 2 * bytes(record) + (long) MESSAGE_BYTES * copies;
     }
 }
