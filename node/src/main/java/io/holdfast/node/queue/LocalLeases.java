@@ -104,7 +104,8 @@ final class LocalLeases {
                         replica -> replica.acquire(
                                 group.getGroupId(),
                                 request.getMember(),
-                                new AcquireTerms(recordsMax, bytesMax, request.getLeaseMs()),
+                                new AcquireTerms(
+                                        recordsMax, bytesMax, request.getLeaseMs(), request.getRecordBytesMax()),
                                 // With several partitions, another one may have records at once.
                                 request.getPartitionsCount() == 1))
                 .handle((records, failure) -> {

@@ -1,10 +1,13 @@
 package io.holdfast.node.queue.push;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.internal.v1.AcquireRequest;
+import io.holdfast.internal.v1.AcquireResponse;
 import io.holdfast.internal.v1.AwaitRequest;
 import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.LargeWork;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
@@ -31,7 +34,7 @@ final class Pusher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pusher.class);
     private static final long BYTES_MAX = 4 << 20;
-    private static final long ACQUIRE_BYTES = 1 << 20;
+
     private static final long AWAIT_MS = 5000;
     /** A wait can end at once although there is nothing to lease, for example during an election. */
     private static final long IN_VAIN_PAUSE_MS = 50;
@@ -45,6 +48,7 @@ final class Pusher {
             EventLoop loop,
             PushClient client,
             PushBudget budget,
+            LargeWork encodings,
             PushMetrics metrics) {}
 
     private final Parts parts;
@@ -65,6 +69,9 @@ final class Pusher {
     private boolean isStopping;
     private int leased;
     private long leasedBytes;
+
+    /** Of a record that was too large for the last acquire. */
+    private long neededBytes;
 
     Pusher(Parts parts, GroupRow group) {
         this.parts = parts;
@@ -120,16 +127,20 @@ final class Pusher {
     }
 
     private void acquire(int records) {
-        // The first record comes whatever its size.
-        long reserved = Math.max(ACQUIRE_BYTES, recordBytesMax());
+        long reserved = parts.budget.reserve(neededBytes);
+        if (reserved == 0) {
+            parts.budget.whenFreed(proceed);
+            return;
+        }
         isAsking = true;
-        parts.budget.take(records, reserved);
+        parts.budget.take(records, 0);
         AcquireRequest request = AcquireRequest.newBuilder()
                 .setGroupId(group.getGroupId())
                 .addAllPartitions(partitions)
                 .setMember(member)
                 .setRecordsMax(records)
-                .setBytesMax(ACQUIRE_BYTES)
+                .setBytesMax(Math.min(reserved, PushBudget.ACQUIRE_BYTES))
+                .setRecordBytesMax(reserved)
                 .setLeaseMs(leaseMs() + SETTLE_MS)
                 .build();
         parts.queues
@@ -139,7 +150,8 @@ final class Pusher {
                             List<Delivery> deliveries = failure == null ? response.getDeliveriesList() : List.of();
                             deliveries.forEach(this::deliver);
                             parts.budget.free(records, reserved);
-                            if (deliveries.isEmpty()) {
+                            neededBytes = failure == null ? neededBytes(response) : 0;
+                            if (deliveries.isEmpty() && neededBytes == 0) {
                                 parts.loop.schedule(
                                         this::await, wasEmpty ? IN_VAIN_PAUSE_MS : 0, TimeUnit.MILLISECONDS);
                             } else {
@@ -150,11 +162,11 @@ final class Pusher {
                         parts.loop);
     }
 
-    private long recordBytesMax() {
-        TopicRow topic = parts.node.state().image().topic(group.getTopicId());
-        return Math.max(
-                parts.node.config().limits().recordBytesMax(),
-                topic == null ? 0 : topic.getConfig().getMaxMessageBytes());
+    private static long neededBytes(AcquireResponse response) {
+        return response.getFailuresList().stream()
+                .mapToLong(failure -> AcquireTerms.neededBytes(Errors.refusal(failure.getError())))
+                .max()
+                .orElse(0);
     }
 
     private long leaseMs() {
@@ -184,12 +196,17 @@ final class Pusher {
     private void deliver(Delivery delivery) {
         GroupRow of = group;
         int bytes = delivery.getSerializedSize();
+        long encodedBytes = bytes / 3 * 4L; // as Base64
+        Delivery lease = delivery.toBuilder().clearRecord().build();
         leased++;
         leasedBytes += bytes;
-        parts.budget.take(1, bytes);
-        CompletableFuture.supplyAsync(() -> new PushRequest(of, delivery), parts.node.executor())
-                .thenComposeAsync(request -> send(request, delivery), parts.loop)
-                .thenCompose(answer -> parts.queues.settle(of, settlement(of.getConfig(), delivery, answer)))
+        parts.budget.take(1, encodedBytes);
+        parts.encodings
+                .run(
+                        bytes,
+                        () -> CompletableFuture.supplyAsync(() -> new PushRequest(of, delivery), parts.node.executor()))
+                .thenComposeAsync(request -> send(request, lease), parts.loop)
+                .thenCompose(answer -> parts.queues.settle(of, settlement(of.getConfig(), lease, answer)))
                 .whenCompleteAsync(
                         (settled, failure) -> {
                             if (failure != null) {
@@ -201,7 +218,7 @@ final class Pusher {
                             }
                             leased--;
                             leasedBytes -= bytes;
-                            parts.budget.free(1, bytes);
+                            parts.budget.free(1, encodedBytes);
                             proceed();
                         },
                         parts.loop);

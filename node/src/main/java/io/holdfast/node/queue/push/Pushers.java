@@ -1,8 +1,10 @@
 package io.holdfast.node.queue.push;
 
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.LargeWork;
 import io.holdfast.node.request.NodeContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -34,7 +36,13 @@ final class Pushers implements AutoCloseable {
     Pushers(NodeContext node, PushedQueues queues, PushMetrics metrics) {
         this.node = node;
         parts = new Pusher.Parts(
-                node, queues, loop, new PushClient(loop, SslContextBuilder.forClient()), new PushBudget(), metrics);
+                node,
+                queues,
+                loop,
+                new PushClient(loop, SslContextBuilder.forClient()),
+                new PushBudget(node.memory().share(MemoryUse.PUSH)),
+                new LargeWork(node.config().limits().batchBytesMax(), 1, Long.MAX_VALUE, node.executor()),
+                metrics);
     }
 
     /** Pushes for these groups, by their ids, in the partitions that the node leads now. */

@@ -2,6 +2,7 @@ package io.holdfast.node.queue.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PushBudgetTest {
-    private final PushBudget budget = new PushBudget();
+    private final PushBudget budget = new PushBudget(MemoryShare.of(64 << 20));
 
     @ParameterizedTest
     @CsvSource({"512, 0", "1, 33554432"})
@@ -19,7 +20,19 @@ class PushBudgetTest {
         assertThat(budget.room(false)).isOne();
 
         budget.take(requests, bytes);
-        assertThat(budget.room(false)).isZero();
+        assertThat(budget.room(false) > 0 && budget.reserve(1 << 20) > 0).isFalse();
+    }
+
+    @Test
+    void shouldLetSmallRecordsPassWhileLargeOnesHaveAllMemory() {
+        budget.take(4, 64 << 20);
+
+        assertThat(budget.room(false)).isOne();
+        assertThat(budget.reserve(0)).isEqualTo(PushBudget.SMALL_BYTES);
+        assertThat(budget.reserve(16 << 20)).isZero();
+
+        budget.free(2, 32 << 20);
+        assertThat(budget.reserve(16 << 20)).isEqualTo(16 << 20);
     }
 
     @Test
