@@ -15,6 +15,7 @@ import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.exchange.ExchangeServices;
 import io.holdfast.node.exchange.Topology;
+import io.holdfast.node.gateway.ConsumerConnections;
 import io.holdfast.node.gateway.Gateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -179,6 +180,7 @@ final class NodeServices {
                 new RunningGateways(
                         gateway,
                         base.memory.share(MemoryUse.SOCKETS),
+                        new ConsumerConnections(node.responses(), base.memory.share(MemoryUse.UNSETTLED)),
                         logins,
                         security.guard().rates(),
                         base.gatewayPorts));

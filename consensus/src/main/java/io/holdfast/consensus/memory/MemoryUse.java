@@ -31,6 +31,10 @@ public enum MemoryUse {
     /** Live and temporary messages on their way to another node, and those that consumers hold from its temporary queues. */
     LINKS(MemoryKind.HEAP, 1, 40),
 
+    /** What a node remembers of each message that a consumer has not settled. */
+    UNSETTLED(MemoryKind.HEAP, 2, 30),
+    /** The newest messages of the topics that sessions follow. */
+    SESSION_TAILS(MemoryKind.HEAP, 1, 10),
     /** Dead letters on their way. */
     DEAD_LETTERS(MemoryKind.HEAP, 2, 10),
 

@@ -47,6 +47,10 @@ public interface BrokerChannel {
     /** Cancels the consumers, and releases all that is held. Completes when other consumers can get those messages. It never fails. */
     CompletableFuture<Void> close();
 
-    /** One message, and how many more were ready. */
-    record Got(HeldMessage message, long remaining) {}
+    /**
+     * One message, and how many more were ready.
+     *
+     * @param isCounted whether its body counts for the node's memory until the socket has taken it. Otherwise the gateway must copy it
+     */
+    record Got(HeldMessage message, long remaining, boolean isCounted) {}
 }

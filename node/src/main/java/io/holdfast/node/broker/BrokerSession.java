@@ -1,6 +1,7 @@
 package io.holdfast.node.broker;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ public interface BrokerSession {
     Declarations declarations();
 
     /** A new line of work, in which calls take effect in their order. */
-    BrokerChannel newChannel();
+    BrokerChannel newChannel(ConsumerConnection connection);
 
     /** Closes the channels, and deletes the exclusive queues. Completes when the published messages have their results. It never fails. */
     CompletableFuture<Void> close();

@@ -3,11 +3,11 @@ package io.holdfast.node.broker;
 import com.google.common.primitives.Ints;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.broker.BrokerChannel.Got;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
-import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.Principal;
@@ -30,6 +30,7 @@ final class ChannelConsumers implements OpenCall {
     private static final String CALL = "Receive";
 
     private final NodeConsumers all;
+    private final ConsumerConnection connection;
     private final Supplier<RequestContext> contexts;
     private final Function<String, CompletableFuture<DeclaredQueue>> queues;
     private final HeldMessages held = new HeldMessages(System::nanoTime);
@@ -40,9 +41,11 @@ final class ChannelConsumers implements OpenCall {
 
     ChannelConsumers(
             NodeConsumers all,
+            ConsumerConnection connection,
             Supplier<RequestContext> contexts,
             Function<String, CompletableFuture<DeclaredQueue>> queues) {
         this.all = all;
+        this.connection = connection;
         this.contexts = contexts;
         this.queues = queues;
     }
@@ -52,8 +55,11 @@ final class ChannelConsumers implements OpenCall {
         return find(context, queue).thenCompose(source -> {
             ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
             whileOpen(() -> consumers.add(consumer));
-            QueueReader reader = source.queue().hasLogged() ? all.logged : all.temporary;
-            return consumer.start(reader.consume(context, source.queue(), terms, consumer));
+
+            return consumer.start(
+                    source.queue().hasLogged()
+                            ? all.logged.consume(source.queue(), terms, consumer, connection)
+                            : all.temporary.consume(context, source.queue(), terms, consumer));
         });
     }
 
@@ -94,8 +100,8 @@ final class ChannelConsumers implements OpenCall {
 
     private CompletableFuture<Optional<Got>> getLogged(DeclaredQueue queue) {
         return all.logged
-                .getAndCount(queue)
-                .thenApply(found -> found.map(got -> new Got(got.message(), got.remaining())));
+                .get(queue, connection)
+                .thenApply(found -> found.map(got -> new Got(got.message(), got.remaining(), true)));
     }
 
     private CompletableFuture<Optional<Got>> getTemporary(RequestContext context, DeclaredQueue queue) {
@@ -105,15 +111,16 @@ final class ChannelConsumers implements OpenCall {
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : all.temporary
                                 .counts(context, queue, false)
-                                .handle((counts, failure) ->
-                                        Optional.of(new Got(found.get(), failure == null ? counts.getReady() : 0))));
+                                .handle((counts, failure) -> Optional.of(
+                                        new Got(found.get(), failure == null ? counts.getReady() : 0, false))));
     }
 
     private CompletableFuture<Optional<Got>> hold(Got got, Source source) {
         List<HeldMessage> passed =
                 held.hold(List.of(got.message()), new HeldMessages.Timeout(source.timeoutNanos(), () -> {}));
         return charge(passed)
-                .thenApply(ok -> passed.stream().findFirst().map(message -> new Got(message, got.remaining())));
+                .thenApply(ok ->
+                        passed.stream().findFirst().map(message -> new Got(message, got.remaining(), got.isCounted())));
     }
 
     private CompletableFuture<Source> find(RequestContext context, String name) {

@@ -72,6 +72,12 @@ final class HeldMessages {
             inQueue.settle(verdict);
             settled(this);
         }
+
+        @Override
+        public void settleWhen(CompletableFuture<Verdict> verdict) {
+            settled(this);
+            verdict.thenAccept(this::settle);
+        }
     }
 
     HeldMessages(LongSupplier nanoTime) {

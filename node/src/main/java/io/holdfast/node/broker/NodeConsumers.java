@@ -1,5 +1,6 @@
 package io.holdfast.node.broker;
 
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.queue.feed.LoggedQueues;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
@@ -43,8 +44,10 @@ public final class NodeConsumers implements AutoCloseable {
      * @param queues finds a queue that the connection may consume from, by its name
      */
     ChannelConsumers newChannel(
-            Supplier<RequestContext> contexts, Function<String, CompletableFuture<DeclaredQueue>> queues) {
-        return new ChannelConsumers(this, contexts, queues);
+            ConsumerConnection connection,
+            Supplier<RequestContext> contexts,
+            Function<String, CompletableFuture<DeclaredQueue>> queues) {
+        return new ChannelConsumers(this, connection, contexts, queues);
     }
 
     void add(ChannelConsumers channel) {

@@ -3,6 +3,7 @@ package io.holdfast.node.broker;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.node.exchange.TopologySession;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.RequestContext;
 import java.util.Set;
@@ -52,11 +53,11 @@ final class Session implements BrokerSession, OpenCall {
     }
 
     @Override
-    public BrokerChannel newChannel() {
+    public BrokerChannel newChannel(ConsumerConnection connection) {
         SessionChannel channel = new SessionChannel(
                 broker.parts,
                 new Publisher(broker.parts, contexts, namespace, false),
-                broker.consumers.newChannel(contexts, topology::findToConsume),
+                broker.consumers.newChannel(connection, contexts, topology::findToConsume),
                 channels::remove);
         channels.add(channel);
         return channel;

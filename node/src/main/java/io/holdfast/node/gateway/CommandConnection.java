@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.Backlog;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
@@ -47,6 +48,7 @@ public final class CommandConnection {
     private final Executor executor;
     private final IncomingFrames frames;
     private final OutgoingBytes output;
+    private final ConsumerConnection consumers;
     private final Protocol protocol;
     /** Null on a plain socket. */
     private final @Nullable WebSocketFrames webSocket;
@@ -86,6 +88,7 @@ public final class CommandConnection {
             ArrivalMemory memory,
             Function<Runnable, Backlog> backlogs,
             SocketMemory sockets,
+            ConsumerConnections consumers,
             Executor executor) {
         this.socket = socket;
         this.channel = socket.channel();
@@ -97,6 +100,7 @@ public final class CommandConnection {
                 ? null
                 : new WebSocketFrames(overWebSocket, pong -> output().pong(pong), this::endInput);
         this.output = new OutgoingBytes(channel, webSocket, backlogs, sockets, () -> execute(frames::resume));
+        this.consumers = consumers.open(socket, output);
         this.protocol = gateway.connected(this);
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW));
         if (webSocket != null) {
@@ -124,6 +128,11 @@ public final class CommandConnection {
     /** Any thread. */
     public OutgoingBytes output() {
         return output;
+    }
+
+    /** Any thread. */
+    public ConsumerConnection consumers() {
+        return consumers;
     }
 
     /** The context of a call that begins now. Any thread. */

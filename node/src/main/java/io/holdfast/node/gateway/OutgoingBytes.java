@@ -17,7 +17,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +54,7 @@ public final class OutgoingBytes {
     private final SocketMemory.Account memory;
     private final Runnable onFewAnswers;
     private final Runnable send = this::send;
-    private final AtomicLong writtenBytes = new AtomicLong();
+    private final WriteProgress progress = new WriteProgress();
     private volatile boolean hasManyAnswers;
 
     // Guarded by this object.
@@ -67,6 +66,7 @@ public final class OutgoingBytes {
     private boolean hasEnded;
     private int windowBytes;
     private long answerBytes;
+    private long addedBytes;
     private long deliveryBytes;
     private int deliveryBodies;
     private @Nullable CompletableFuture<Void> roomForDeliveries;
@@ -109,7 +109,16 @@ public final class OutgoingBytes {
 
     /** What the socket has taken so far. It also grows within a large body. */
     public long writtenBytes() {
-        return writtenBytes.get();
+        return progress.writtenBytes();
+    }
+
+    /** Completes with true when the socket has taken all that was added so far, or with false when it has closed. On the event loop. */
+    CompletableFuture<Boolean> whenWritten() {
+        long bytes;
+        synchronized (this) {
+            bytes = addedBytes;
+        }
+        return progress.whenWritten(bytes);
     }
 
     /** Whether the connection closes, and takes no further frames. */
@@ -183,6 +192,7 @@ public final class OutgoingBytes {
 
     private void attach(OutgoingChunk chunk, OutgoingBody body, Runnable afterBody) {
         chunk.body = body;
+        addedBytes += body.remainingBytes();
         chunk.afterBody = afterBody;
         nextChunkBytes = CHUNK_BYTES_MIN;
     }
@@ -290,6 +300,7 @@ public final class OutgoingBytes {
             nextChunkBytes =
                     size > CHUNK_BYTES_MAX / 4 ? CHUNK_BYTES_MIN : Math.min(CHUNK_BYTES_MAX, 4 * nextChunkBytes);
         }
+        addedBytes += size;
         if (!isDue) {
             isDue = true;
             EventLoops.afterReads(channel.eventLoop(), this::sendLater);
@@ -360,7 +371,7 @@ public final class OutgoingBytes {
         int counted = chunk.countedBytes;
         int size = chunk.bytes.readableBytes();
         channel.write(chunk.bytes).addListener(written -> {
-            writtenBytes.addAndGet(size);
+            progress.ended(size, written.isSuccess());
             memory.release(counted);
             backlog.release(size - answers - deliveries);
             if (deliveries > 0) {
@@ -395,7 +406,7 @@ public final class OutgoingBytes {
         pieceBytes += size;
         memory.take(size);
         channel.write(piece).addListener(written -> {
-            writtenBytes.addAndGet(size);
+            progress.ended(size, written.isSuccess());
             memory.release(size);
             backlog.release(0); // the subscriber makes progress
             pieceBytes -= size;
@@ -451,5 +462,6 @@ public final class OutgoingBytes {
             memory.close();
         }
         releaseDeliveries(0, 0);
+        progress.ended(0, false);
     }
 }

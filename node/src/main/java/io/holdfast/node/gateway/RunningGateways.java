@@ -18,13 +18,20 @@ public final class RunningGateways implements Closeable {
     private final GatewayPorts ports;
     private final ArrivalMemory arrivals;
     private final SocketMemory sockets;
+    private final ConsumerConnections consumers;
     private final List<Gateway> gateways = new ArrayList<>();
     private final List<GatewayPort> open = new ArrayList<>();
 
     public RunningGateways(
-            GatewayContext context, MemoryShare forSockets, Logins logins, UserRates rates, GatewayPorts ports) {
+            GatewayContext context,
+            MemoryShare forSockets,
+            ConsumerConnections consumers,
+            Logins logins,
+            UserRates rates,
+            GatewayPorts ports) {
         this.context = context;
         this.sockets = new SocketMemory(forSockets, System::nanoTime);
+        this.consumers = consumers;
         this.logins = logins;
         this.rates = rates;
         this.ports = ports;
@@ -59,6 +66,7 @@ public final class RunningGateways implements Closeable {
                 arrivals,
                 context.subjects()::openBacklog,
                 sockets,
+                consumers,
                 context.executor());
     }
 

@@ -4,16 +4,22 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /** How many messages one consumer, or several together, may hold. The limit can change at any time. Any thread. */
 public final class Credit {
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final Set<Runnable> waiters = new LinkedHashSet<>();
-    private int limit;
+    private IntSupplier limit;
     private int taken;
 
     public Credit(int limit) {
+        this(() -> limit);
+    }
+
+    /** @param limit must take no lock. After it has risen, {@link #giveBack} wakes those who wait */
+    Credit(IntSupplier limit) {
         this.limit = limit;
     }
 
@@ -21,7 +27,7 @@ public final class Credit {
     public void limit(int messages) {
         List<Runnable> woken;
         synchronized (this) {
-            limit = messages;
+            limit = () -> messages;
             woken = wake();
         }
         woken.forEach(Runnable::run);
@@ -33,7 +39,7 @@ public final class Credit {
      * @param whenFree if there is nothing, runs once when there is, on the thread that frees it
      */
     public synchronized int take(int wanted, Runnable whenFree) {
-        int granted = Math.max(0, Math.min(wanted, limit - taken));
+        int granted = Math.max(0, Math.min(wanted, free()));
         taken += granted;
         if (granted == 0) {
             waiters.add(whenFree);
@@ -43,11 +49,16 @@ public final class Credit {
 
     /** How much {@link #take} would grant now. It takes nothing, and treats {@code whenFree} in the same way. */
     public synchronized int available(Runnable whenFree) {
-        if (taken >= limit) {
+        int free = free();
+        if (free <= 0) {
             waiters.add(whenFree);
             return 0;
         }
-        return limit - taken;
+        return free;
+    }
+
+    private int free() {
+        return limit.getAsInt() - taken;
     }
 
     public void giveBack(int messages) {
@@ -65,7 +76,7 @@ public final class Credit {
     }
 
     private List<Runnable> wake() {
-        if (taken >= limit || waiters.isEmpty()) {
+        if (waiters.isEmpty() || free() <= 0) {
             return List.of();
         }
         List<Runnable> woken = new ArrayList<>(waiters);

@@ -1,5 +1,7 @@
 package io.holdfast.node.message;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * A message that a queue has given to one consumer. The node keeps it from others until it is settled, or until its connection or node
  * ends. Any thread.
@@ -15,6 +17,11 @@ public interface HeldMessage {
 
     /** Only the first call has an effect. It returns the credit that the message has taken. */
     void settle(Verdict verdict);
+
+    /** Settles it later. Neither the end of its channel nor a timeout releases it meanwhile, so the future must complete. */
+    default void settleWhen(CompletableFuture<Verdict> verdict) {
+        verdict.thenAccept(this::settle);
+    }
 
     /** What a consumer can say about a message. */
     enum Verdict {

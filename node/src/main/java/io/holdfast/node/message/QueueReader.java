@@ -3,19 +3,13 @@ package io.holdfast.node.message;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueCounts;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes messages from one kind of declared queue, on whichever node they are. The caller has checked the permission and the owner of an
+ * Counts and removes the messages of one kind of declared queue, on whichever node they are. The caller has checked the permission and the owner of an
  * exclusive queue. Futures fail with a {@code Refusal}. Any thread; no method blocks.
  */
 public interface QueueReader {
-    CompletableFuture<QueueConsumer> consume(
-            RequestContext context, DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver);
-
-    /** Takes one message without waiting. It sees each message that was stored before the call. */
-    CompletableFuture<Optional<HeldMessage>> get(RequestContext context, DeclaredQueue queue);
 
     /** @param isUse whether the call counts as a use of the queue, which delays its expiry */
     CompletableFuture<QueueCounts> counts(RequestContext context, DeclaredQueue queue, boolean isUse);

@@ -70,9 +70,14 @@ public final class Follower {
      *
      * @param send sends the first records or all, and advances {@link Source#next} past them. The others are read again. Null if there
      *     are no records
+     * @param done runs when the page has been sent or dropped
      */
     public record Page(
-            long nextOffset, long highWatermark, @Nullable Runnable send) {}
+            long nextOffset, long highWatermark, @Nullable Runnable send, Runnable done) {
+        public Page(long nextOffset, long highWatermark, @Nullable Runnable send) {
+            this(nextOffset, highWatermark, send, () -> {});
+        }
+    }
 
     /** A topic whose records reach the client as the API has read them. */
     public interface ResponseSource extends Source {
@@ -280,6 +285,10 @@ public final class Follower {
                     } catch (RuntimeException e) {
                         // The offsets may be ahead of what was sent. The client continues from what it has.
                         end(Errors.ofRead(e));
+                    } finally {
+                        if (value instanceof Page page) {
+                            page.done.run();
+                        }
                     }
                 },
                 inOrder);

@@ -7,20 +7,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Lets only some calls be in progress at once. The others wait in their order; callers bound how many they add. Any thread. */
-final class Turns {
+public final class Turns {
     private final Executor executor;
 
     // Guarded by this object.
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private int free;
 
-    Turns(int callsMax, Executor executor) {
+    public Turns(int callsMax, Executor executor) {
         this.free = callsMax;
         this.executor = executor;
     }
 
     /** Makes the call on the executor when its turn has come. */
-    <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> call) {
+    public <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> call) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(ok -> call.get()).whenComplete((value, failure) -> pass());
         Runnable begin = () -> turn.complete(null);

@@ -20,7 +20,7 @@ public final class Recipient {
     final Map<SizeClass, Long> unservedSinceNanos = new HashMap<>();
 
     long heldBytes;
-    boolean isSlow;
+    volatile boolean isSlow;
     private long slowNanos;
 
     Recipient(ResponseBudget budget, Supplier<String> owner) {
@@ -48,6 +48,16 @@ public final class Recipient {
         Reservation counted = emptyReservation();
         counted.resize(bytes);
         return counted;
+    }
+
+    /** Whether a response has lately waited long for it. */
+    public boolean isSlow() {
+        return isSlow;
+    }
+
+    /** Another recipient of the same owner. */
+    public Recipient sibling() {
+        return new Recipient(budget, owner);
     }
 
     public Reservation emptyReservation() {

@@ -70,7 +70,6 @@ public final class RetainedMessages {
 
     /**
      * Reads the messages that match, in the order of their subjects. It sees each message that was acknowledged before the call.
-     * It completes after the live copies of its messages have arrived.
      *
      * @param after {@link Page#next} of the page before; null for the first page
      * @param messagesMax the page has fewer if they are large
@@ -88,8 +87,12 @@ public final class RetainedMessages {
                                         RecordConversion.ofStored(found.getRecord()),
                                         found.getRetainMs()))
                                 .toList(),
-                        page.getNext().isEmpty() ? null : Subject.parse(page.getNext())))
-                .thenCompose(page -> undelivered.await(page.messages()).thenApply(ok -> page));
+                        page.getNext().isEmpty() ? null : Subject.parse(page.getNext())));
+    }
+
+    /** Completes after the live copies of these messages have arrived. A subscriber must not get them earlier. Never fails. */
+    public CompletableFuture<Void> delivered(Page page) {
+        return undelivered.await(page.messages());
     }
 
     /**

@@ -130,13 +130,12 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         return links.synced();
     }
 
-    @Override
     public CompletableFuture<QueueConsumer> consume(
             RequestContext context, DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver) {
         return on(queue, access -> Feed.start(access, terms, receiver));
     }
 
-    @Override
+    /** Takes one message without waiting. It sees each message that was stored before the call. */
     public CompletableFuture<Optional<HeldMessage>> get(RequestContext context, DeclaredQueue queue) {
         return on(queue, QueueAccess::get);
     }

@@ -10,6 +10,7 @@ import io.holdfast.node.message.MessageProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,17 @@ class HeldMessagesTest {
 
         assertThat(hold("late", never)).isEmpty();
         assertThat(events).containsExactly("ACCEPT settled", "RELEASE open", "RELEASE late");
+    }
+
+    @Test
+    void shouldNotReleaseAMessageThatIsSettledLater() {
+        CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+        hold("leaving", never).get(0).settleWhen(verdict);
+
+        held.close();
+        verdict.complete(Verdict.ACCEPT);
+
+        assertThat(events).containsExactly("ACCEPT leaving");
     }
 
     @Test

@@ -142,6 +142,7 @@ public final class EmbeddedGateways {
                 new ArrivalMemory(memory, Timer.of(timer)),
                 router::openBacklog,
                 new SocketMemory(MemoryShare.of(512 << 20), System::nanoTime),
+                new ConsumerConnections(TestResponses.ample(), MemoryShare.of(64 << 20)),
                 Runnable::run);
         channel.pipeline().fireChannelActive();
         return connection;

@@ -11,6 +11,8 @@ import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.live.LiveBus;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -81,6 +83,42 @@ class OutgoingBytesTest {
         clients.forEach(Client::finishAndReleaseAll);
         assertThat(buffers.used()).isZero();
         assertThat(budget.share(MemoryUse.LIVE).used()).isZero();
+    }
+
+    @Test
+    void shouldAcceptALargeMessageWithoutAcknowledgementOnlyWhenItHasLeft() {
+        Client client = new Client();
+        List<HeldMessage.Verdict> verdicts = new ArrayList<>();
+
+        deliverWithAutoAck(client, verdicts);
+        assertThat(verdicts).isEmpty();
+        client.readAll();
+        client.isReading = false;
+        deliverWithAutoAck(client, verdicts);
+        client.close();
+
+        assertThat(verdicts).containsExactly(HeldMessage.Verdict.ACCEPT, HeldMessage.Verdict.RELEASE);
+    }
+
+    private static void deliverWithAutoAck(Client client, List<HeldMessage.Verdict> verdicts) {
+        client.output.delivery(HEAD, List.of(ByteString.copyFrom(bytes(MIB))));
+        HeldMessage held = new HeldMessage() {
+            @Override
+            public Message message() {
+                throw new AssertionError("it was passed on");
+            }
+
+            @Override
+            public int deliveryCount() {
+                return 1;
+            }
+
+            @Override
+            public void settle(Verdict verdict) {
+                verdicts.add(verdict);
+            }
+        };
+        AutoAck.settle(held, MIB, client.output);
     }
 
     @ParameterizedTest

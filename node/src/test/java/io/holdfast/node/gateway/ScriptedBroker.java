@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.node.broker.BrokerChannel;
 import io.holdfast.node.broker.BrokerSession;
 import io.holdfast.node.broker.Declarations;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.Message;
@@ -41,7 +42,7 @@ public final class ScriptedBroker {
         }
 
         @Override
-        public BrokerChannel newChannel() {
+        public BrokerChannel newChannel(ConsumerConnection connection) {
             return new Channel();
         }
 

@@ -23,7 +23,7 @@ final class AmqpChannel {
     AmqpChannel(int number, Peer peer, BrokerSession session, Consumer<AmqpError> fail) {
         this.number = number;
         this.peer = peer;
-        this.broker = session.newChannel();
+        this.broker = session.newChannel(peer.connection().consumers());
         this.declarations = new DeclarationCommands(number, peer, session.declarations());
         this.publishes = new Publishes(number, peer, broker, fail);
         this.deliveries = new Deliveries(number, peer);

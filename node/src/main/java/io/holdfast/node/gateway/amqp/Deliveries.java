@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.amqp;
 
 import io.holdfast.node.broker.BrokerChannel.Got;
+import io.holdfast.node.gateway.AutoAck;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.Message;
 import java.util.List;
@@ -31,7 +32,7 @@ final class Deliveries {
             Message message = held.message();
             out.method(number, AmqpMethod.BASIC_DELIVER).shortText(consumerTag);
             peer.outbox().addDelivery(number, envelope(out, held, message), message);
-            keep(held, noAck);
+            keep(held, message, noAck);
             if (out.size() >= PIECE_BYTES) {
                 peer.outbox().deliver(out);
             }
@@ -49,8 +50,14 @@ final class Deliveries {
         HeldMessage held = got.message();
         Message message = held.message();
         FrameWriter out = envelope(Outbox.method(number, AmqpMethod.BASIC_GET_OK), held, message);
-        peer.outbox().send(number, out.count(got.remaining()), message);
-        keep(held, noAck);
+        out.count(got.remaining());
+        if (got.isCounted()) {
+            peer.outbox().addDelivery(number, out, message);
+            peer.outbox().deliver(out);
+        } else {
+            peer.outbox().send(number, out, message);
+        }
+        keep(held, message, noAck);
         peer.metrics().messagesOut().inc();
     }
 
@@ -61,10 +68,10 @@ final class Deliveries {
                 .shortText(message.routingKey());
     }
 
-    private void keep(HeldMessage held, boolean noAck) {
+    private void keep(HeldMessage held, Message message, boolean noAck) {
         held.passedOn();
         if (noAck) {
-            held.settle(HeldMessage.Verdict.ACCEPT);
+            AutoAck.settle(held, message.body().size(), peer.connection().output());
         } else {
             unsettled.put(lastTag, held);
         }

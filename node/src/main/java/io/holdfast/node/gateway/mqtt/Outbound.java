@@ -6,6 +6,7 @@ import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.session.client.Delivery;
 import io.holdfast.node.session.client.Ending;
 import io.holdfast.node.session.client.SessionListener;
@@ -88,6 +89,11 @@ final class Outbound implements SessionListener {
     @Override
     public Backlog backlog() {
         return output.backlog();
+    }
+
+    @Override
+    public ConsumerConnection connection() {
+        return connection.consumers();
     }
 
     @Override

@@ -146,7 +146,12 @@ final class StompConnection implements CommandConnection.Protocol {
         }
         String id = "session-" + UUID.randomUUID();
         Peer peer = new Peer(
-                connection, answers, opened.declarations(), opened.newChannel(), new Unsettled(id), shared.metrics());
+                connection,
+                answers,
+                opened.declarations(),
+                opened.newChannel(connection.consumers()),
+                new Unsettled(id),
+                shared.metrics());
         broker = opened;
         session = new StompSession(peer, opened, memory, login.clientId());
         parser.connected(login.version(), shared.bodyBytesMax());

@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.stomp;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.AutoAck;
 import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.gateway.stomp.SubscribeHeaders.AckMode;
 import io.holdfast.node.message.HeldMessage;
@@ -69,9 +70,6 @@ final class Subscription implements MessageReceiver {
         OutgoingBytes output = peer.connection().output();
         for (HeldMessage held : messages) {
             send(held, output);
-            if (asked.mode() == AckMode.AUTO) {
-                held.settle(output.hasEnded() ? Verdict.RELEASE : Verdict.ACCEPT);
-            }
         }
         peer.metrics().messagesOut().inc(messages.size());
         output.whenRoom().thenRun(() -> done.complete(null));
@@ -97,6 +95,9 @@ final class Subscription implements MessageReceiver {
         }
         MessageHeaders.write(message, frame);
         frame.deliver(message.body(), output);
+        if (!needsAck) {
+            AutoAck.settle(held, message.body().size(), output);
+        }
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +172,18 @@ final class Desk {
             usedNanos = serial.nanoTime();
             CompletableFuture<List<LeasedRecord>> leased = turns.take(seat, request);
             seat.busyWith(leased);
-            return leased.thenApply(records -> response(seat, request, records));
+            return leased.handle((records, failure) -> {
+                if (failure == null) {
+                    return response(seat, request, records);
+                }
+                long needed = AcquireTerms.neededBytes(failure);
+                if (needed == 0) {
+                    throw new CompletionException(failure);
+                }
+                return response(seat, request, List.of()).toBuilder()
+                        .setNeededBytes(needed)
+                        .build();
+            });
         });
     }
 

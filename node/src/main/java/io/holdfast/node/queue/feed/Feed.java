@@ -5,6 +5,7 @@ import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.Candidate;
 import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.MessageReceiver;
@@ -52,7 +53,8 @@ public final class Feed {
     final String member;
     final Leaders leaders;
     final Roster roster;
-    final Rotation rotation = new Rotation(this::wake);
+    final Runnable wakeUp = this::wake;
+    final Rotation rotation = new Rotation(wakeUp);
 
     private final Serial serial;
     private final List<Line> lines = new CopyOnWriteArrayList<>();
@@ -113,7 +115,8 @@ public final class Feed {
 
     // ---- consumers
 
-    CompletableFuture<QueueConsumer> consume(QueueName queue, ConsumerTerms terms, MessageReceiver receiver) {
+    CompletableFuture<QueueConsumer> consume(
+            QueueName queue, ConsumerTerms terms, MessageReceiver receiver, ConsumerConnection connection) {
         return call(() -> {
             if (ended != null || !roster.allows(terms)) {
                 throw ended != null ? ended.apply(queue.name()) : Roster.conflict(queue.name());
@@ -123,7 +126,8 @@ public final class Feed {
                     .setPriority(terms.priority())
                     .setSinceMs(System.currentTimeMillis())
                     .build();
-            FeedConsumer consumer = new FeedConsumer(candidate, terms, queue, receiver, serial, this::proceed);
+            FeedConsumer consumer =
+                    new FeedConsumer(candidate, terms, queue, receiver, connection, serial, this::proceed);
             roster.add(consumer);
             return consumer.admitted;
         });
@@ -170,18 +174,19 @@ public final class Feed {
 
     // ---- messages
 
-    CompletableFuture<Optional<Got>> get(QueueName queue) {
+    CompletableFuture<Optional<Got>> get(QueueName queue, ConsumerConnection connection) {
         long deadline = serial.nanoTime() + PATIENCE.toNanos();
-        return get(queue, deadline, ThreadLocalRandom.current().nextInt(lines.size()), lines.size());
+        return get(queue, connection, deadline, ThreadLocalRandom.current().nextInt(lines.size()), lines.size());
     }
 
-    private CompletableFuture<Optional<Got>> get(QueueName queue, long deadline, int line, int linesLeft) {
+    private CompletableFuture<Optional<Got>> get(
+            QueueName queue, ConsumerConnection connection, long deadline, int line, int linesLeft) {
         return call(() -> ended != null
                         ? CompletableFuture.<Optional<Got>>failedFuture(ended.apply(queue.name()))
-                        : lines.get(line).get(queue, deadline))
+                        : lines.get(line).get(new PendingGet(queue, connection, deadline, wakeUp)))
                 .thenCompose(got -> got.isPresent() || linesLeft == 1
                         ? CompletableFuture.completedFuture(got)
-                        : get(queue, deadline, (line + 1) % lines.size(), linesLeft - 1));
+                        : get(queue, connection, deadline, (line + 1) % lines.size(), linesLeft - 1));
     }
 
     Rotation.Demand demand() {

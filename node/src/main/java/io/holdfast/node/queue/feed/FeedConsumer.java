@@ -2,12 +2,16 @@ package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.Candidate;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.response.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** One consumer of a feed. It calls its receiver one batch at a time. Only the tasks of the feed use it. */
 final class FeedConsumer {
@@ -15,6 +19,10 @@ final class FeedConsumer {
     final ConsumerTerms terms;
     final QueueName queue;
     final long sinceNanos;
+    final ConsumerConnection connection;
+
+    /** Those of its terms, and that of its connection. */
+    final List<Credit> credits;
 
     /** Completes when the leader has admitted the consumer. */
     final CompletableFuture<QueueConsumer> admitted = new CompletableFuture<>();
@@ -26,6 +34,9 @@ final class FeedConsumer {
     /** Messages that wait until the receiver has room. */
     private List<LeasedMessage> outbox = new ArrayList<>();
 
+    /** How many of the last messages in the outbox still count for their take. */
+    private int uncharged;
+
     private boolean isReceiving;
     /** No message waits behind a large one, because a stalled client would keep it on the heap. */
     private boolean isReceivingLarge;
@@ -36,6 +47,7 @@ final class FeedConsumer {
             ConsumerTerms terms,
             QueueName queue,
             MessageReceiver receiver,
+            ConsumerConnection connection,
             Serial serial,
             Runnable hasRoomAgain) {
         this.candidate = candidate;
@@ -44,6 +56,9 @@ final class FeedConsumer {
         this.receiver = receiver;
         this.serial = serial;
         this.hasRoomAgain = hasRoomAgain;
+        this.connection = connection;
+        credits = Stream.concat(terms.credits().stream(), Stream.of(connection.credit()))
+                .toList();
         sinceNanos = serial.nanoTime();
     }
 
@@ -53,16 +68,24 @@ final class FeedConsumer {
 
     void add(LeasedMessage message) {
         outbox.add(message);
+        uncharged++;
     }
 
-    void flush() {
+    /** Sends the messages that were added from a take, as soon as the receiver has room. */
+    void send(Reservation ofTake) {
+        DeliveredBatch.charge(connection, outbox.subList(outbox.size() - uncharged, outbox.size()), ofTake);
+        uncharged = 0;
+        flush();
+    }
+
+    private void flush() {
         if (isReceiving || outbox.isEmpty()) {
             return;
         }
         List<LeasedMessage> batch = outbox;
         outbox = new ArrayList<>();
         isReceiving = true;
-        isReceivingLarge = batch.stream().anyMatch(message -> message.bodyBytes > Feed.BYTES_IN_FLIGHT);
+        isReceivingLarge = batch.stream().anyMatch(message -> message.heapBytes > Feed.BYTES_IN_FLIGHT);
         Serial.caught(() -> receiver.receive(List.copyOf(batch)).thenAccept(room -> {}))
                 .whenComplete((room, failure) -> serial.submit(() -> {
                     batch.forEach(LeasedMessage::passedOn);

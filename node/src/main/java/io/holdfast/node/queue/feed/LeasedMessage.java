@@ -20,10 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A message of a queue group that this node holds for a consumer. Any thread. */
 public final class LeasedMessage implements HeldMessage {
+    /** About the heap for the objects of a record, and of each header. */
+    private static final int RECORD_BYTES = 200;
+
+    private static final int HEADER_BYTES = 100;
+
     final Line line;
     final long offset;
     final long leaseId;
-    final int bodyBytes;
+    final int heapBytes;
     final List<Credit> credits;
 
     private final int delivered;
@@ -31,6 +36,11 @@ public final class LeasedMessage implements HeldMessage {
 
     private @Nullable Record record;
     private @Nullable Message message;
+
+    /** Null if no consumer has got it. */
+    private @Nullable DeliveredBatch batch;
+
+    private boolean countsContent = true;
     private boolean isPassedOn;
     private boolean isSettled;
 
@@ -45,7 +55,15 @@ public final class LeasedMessage implements HeldMessage {
         leaseId = taken.getLeaseId();
         delivered = taken.getDelivered();
         record = taken.getRecord();
-        bodyBytes = record.getValue().size();
+        heapBytes = heapBytes(record);
+    }
+
+    static int heapBytes(Record record) {
+        return RECORD_BYTES + record.getSerializedSize() + HEADER_BYTES * record.getHeadersCount();
+    }
+
+    synchronized void countIn(DeliveredBatch delivered) {
+        batch = delivered;
     }
 
     /** After {@link #passedOn}, it can be called only if it was not called before, and only once. */
@@ -78,9 +96,24 @@ public final class LeasedMessage implements HeldMessage {
 
     /** Drops the content as soon as it was read, because a consumer can hold very many messages for hours. */
     @Override
-    public synchronized void passedOn() {
-        isPassedOn = true;
-        message = null;
+    public void passedOn() {
+        DeliveredBatch counted;
+        synchronized (this) {
+            counted = record == null && endCounting() ? batch : null; // a consumer that has ended reads nothing
+
+            isPassedOn = true;
+            message = null;
+        }
+        if (counted != null) {
+            counted.contentDropped();
+        }
+    }
+
+    /** Returns true only once. */
+    private synchronized boolean endCounting() {
+        boolean isFirst = countsContent;
+        countsContent = false;
+        return isFirst;
     }
 
     @Override
@@ -104,6 +137,9 @@ public final class LeasedMessage implements HeldMessage {
 
     /** Releases a message that no consumer has seen. */
     public void giveBack() {
+        synchronized (this) {
+            record = null;
+        }
         settle(as(Outcome.OUTCOME_RELEASE).setUnseen(true));
     }
 
@@ -119,11 +155,21 @@ public final class LeasedMessage implements HeldMessage {
     }
 
     private void settle(LeaseSettlement.Builder how) {
+        DeliveredBatch counted;
+        boolean hadContent;
         synchronized (this) {
             if (isSettled) {
                 return;
             }
             isSettled = true;
+            counted = batch;
+            hadContent = endCounting();
+        }
+        if (counted != null) {
+            counted.settled();
+            if (hadContent) {
+                counted.contentDropped();
+            }
         }
         feed().settle(new Settling(this, how.build()));
     }

@@ -11,6 +11,8 @@ import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.message.Credit;
+import io.holdfast.node.response.Recipient;
+import io.holdfast.node.response.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +38,8 @@ final class Line {
     private final int partition;
     private final Serial serial;
     private final LineSettlements settlements;
-    private final List<Get> gets = new ArrayList<>();
+    private final List<PendingGet> gets = new ArrayList<>();
+    private final TakeMemory memory;
     private final List<Goodbye> goodbyes = new ArrayList<>();
 
     /** The last one that a leader has recorded. The roll call reads it from any thread, like {@link #activeId}. */
@@ -62,14 +66,13 @@ final class Line {
      */
     private boolean hasBacklog = true;
 
-    private record Get(QueueName queue, long deadlineNanos, CompletableFuture<Optional<Feed.Got>> result) {}
-
     private record Goodbye(long version, CompletableFuture<Void> done) {}
 
     Line(Feed feed, int partition, Serial serial) {
         this.feed = feed;
         this.partition = partition;
         this.serial = serial;
+        memory = new TakeMemory(feed.wakeUp);
         settlements = new LineSettlements(feed.groupId, partition, feed.leaders, serial, feed::proceed);
     }
 
@@ -97,6 +100,9 @@ final class Line {
     void proceed() {
         settlements.send();
         sayGoodbye();
+        if (needsHeld || settlements.isReturning()) {
+            freeUnusedMemory();
+        }
         if (isPaused) {
             return;
         }
@@ -105,12 +111,18 @@ final class Line {
             attend(mayReconcile);
         }
         if (!needsHeld && !settlements.isReturning()) {
-            gets.forEach(this::send);
-            gets.clear();
+            gets.removeIf(this::trySend);
             if (taking == null) {
                 take();
             }
         }
+    }
+
+    /** The leader may not answer for long. */
+    private void freeUnusedMemory() {
+        Stream.concat(Stream.of(memory), gets.stream().map(get -> get.memory))
+                .filter(one -> !one.isWaiting())
+                .forEach(TakeMemory::cancel);
     }
 
     /** Whether the next take leases records at once, so that settlements can share its entry. */
@@ -217,7 +229,8 @@ final class Line {
 
     // ---- records
 
-    private TakeRequest.Builder request(TakeMode mode, int records) {
+    private TakeRequest.Builder request(TakeMode mode, int records, Reservation granted) {
+        long bytes = Math.max(TakeMemory.BYTES_MIN, granted.bytes());
         calledNanos = serial.nanoTime();
         return TakeRequest.newBuilder()
                 .setGroupId(feed.groupId)
@@ -227,21 +240,32 @@ final class Line {
                 .setVersion(feed.roster.version())
                 .setMode(mode)
                 .setRecordsMax(records)
-                .setBytesMax(feed.bytesPerTake());
+                .setBytesMax(Math.min(bytes, feed.bytesPerTake()))
+                .setRecordBytesMax(bytes);
     }
 
     private void take() {
         Rotation.Demand demand = feed.demand();
         if (demand.records() == 0) {
+            memory.cancel();
+            return;
+        }
+        Recipient recipient = feed.rotation.recipient();
+        Reservation granted = hasBacklog
+                ? memory.forReady(recipient, feed.bytesPerTake())
+                : memory.forWait(recipient, feed.bytesPerTake());
+        if (granted == null) {
             return;
         }
         Map<Credit, Integer> reserved = hasBacklog ? feed.rotation.reserve(demand) : Map.of();
         if (reserved.containsValue(0)) { // the consumer of another queue was faster
             Rotation.unreserve(reserved);
+            granted.close();
             feed.wake();
             return;
         }
-        TakeRequest request = request(hasBacklog ? TakeMode.TAKE_MODE_NOW : TakeMode.TAKE_MODE_WAIT, demand.records())
+        TakeRequest request = request(
+                        hasBacklog ? TakeMode.TAKE_MODE_NOW : TakeMode.TAKE_MODE_WAIT, demand.records(), granted)
                 .setPriority(demand.priority())
                 .setWantsMore(demand.records() == Rotation.RECORDS_MAX)
                 .build();
@@ -249,18 +273,18 @@ final class Line {
         feed.took(partition);
         feed.leaders.take(request).whenComplete((response, failure) -> {
             if (failure == null) {
-                serial.run(() -> taken(response, reserved));
+                serial.run(() -> taken(response, granted, reserved));
             } else {
                 serial.submit(() -> {
                     taking = null;
                     failed();
-                    taken(TakeResponse.getDefaultInstance(), reserved);
+                    taken(TakeResponse.getDefaultInstance(), granted, reserved);
                 });
             }
         });
     }
 
-    private void taken(TakeResponse response, Map<Credit, Integer> reserved) {
+    private void taken(TakeResponse response, Reservation granted, Map<Credit, Integer> reserved) {
         taking = null;
         needsHeld |= response.getNeedsHeld();
         List<TakenRecord> records = response.getRecordsList();
@@ -268,13 +292,16 @@ final class Line {
         activeId = records.isEmpty() ? activeId : onlyId;
         int given = feed.rotation.deal(
                 records,
+                granted,
                 reserved,
                 consumer -> onlyId == 0 ? feed.takesPart(consumer) : onlyId == consumer.candidate.getId(),
-                (consumer, record) -> consumer.add(hold(record, consumer.queue, consumer.terms.credits())));
+                (consumer, record) -> consumer.add(hold(record, consumer.queue, consumer.credits)));
         for (TakenRecord surplus : records.subList(given, records.size())) {
             hold(surplus, QueueName.NONE, List.of()).giveBack();
         }
-        hasBacklog = response.getHasMore() || given < records.size();
+        granted.close();
+        memory.taken(response);
+        hasBacklog = response.getHasMore() || response.getNeededBytes() > 0 || given < records.size();
         feed.proceed();
     }
 
@@ -284,39 +311,55 @@ final class Line {
         return message;
     }
 
-    CompletableFuture<Optional<Feed.Got>> get(QueueName queue, long deadlineNanos) {
-        Get get = new Get(queue, deadlineNanos, new CompletableFuture<>());
+    CompletableFuture<Optional<Feed.Got>> get(PendingGet get) {
         gets.add(get);
         return get.result;
     }
 
-    private void send(Get get) {
+    private boolean trySend(PendingGet get) {
+        Reservation granted = get.reserve();
+        if (granted == null) {
+            return false;
+        }
         getsInFlight++;
         feed.leaders
-                .take(request(TakeMode.TAKE_MODE_GET, 1).build())
+                .take(request(TakeMode.TAKE_MODE_GET, 1, granted).build())
                 .whenComplete((response, failure) -> serial.submit(() -> {
                     getsInFlight--;
-                    if (failure != null) {
-                        gets.add(get);
-                        failed();
-                    } else if (response.getNeedsHeld()) {
-                        gets.add(get);
-                        mustReconcile();
+                    if (failure == null && response.getRecordsCount() > 0) {
+                        LeasedMessage message =
+                                hold(response.getRecords(0), get.queue, List.of(get.connection.credit()));
+                        DeliveredBatch.charge(get.connection, List.of(message), granted);
+                        get.result.complete(Optional.of(new Feed.Got(message, response.getRemaining())));
                     } else {
-                        get.result.complete(response.getRecordsList().stream()
-                                .findFirst()
-                                .map(record ->
-                                        new Feed.Got(hold(record, get.queue, List.of()), response.getRemaining())));
+                        gotNothing(get, response);
                     }
+                    granted.close();
                     feed.proceed();
                 }));
+        return true;
     }
 
-    /** Refuses the gets that have waited for a leader for too long. */
+    /** @param response null if the call has failed */
+    private void gotNothing(PendingGet get, @Nullable TakeResponse response) {
+        get.connection.credit().giveBack(1);
+        if (response == null) {
+            failed();
+        } else if (response.getNeedsHeld()) {
+            mustReconcile();
+        } else if (response.getNeededBytes() > 0) {
+            get.memory.taken(response);
+        } else {
+            get.result.complete(Optional.empty());
+            return;
+        }
+        gets.add(get);
+    }
+
+    /** Refuses the gets that have waited for a leader or for memory for too long. */
     void refuseLateGets() {
         long now = serial.nanoTime();
-        gets.removeIf(get ->
-                now - get.deadlineNanos > 0 && get.result.completeExceptionally(Feed.noLeader(get.queue.name())));
+        gets.removeIf(get -> get.refuseIfLate(now));
     }
 
     boolean isIdle() {
@@ -330,7 +373,8 @@ final class Line {
 
     void close(Function<String, Refusal> cause) {
         settlements.close();
-        gets.forEach(get -> get.result.completeExceptionally(cause.apply(get.queue.name())));
+        memory.cancel();
+        gets.forEach(get -> get.refuse(cause.apply(get.queue.name())));
         gets.clear();
         goodbyes.forEach(goodbye -> goodbye.done.complete(null));
         goodbyes.clear();

@@ -14,8 +14,8 @@ import io.holdfast.internal.v1.RollCallRequest;
 import io.holdfast.internal.v1.RollCallResponse;
 import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerTerms;
-import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.QueueReader;
@@ -84,25 +84,22 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                 new RepeatedTask(this::tick, TICK_MS, node.executor(), node.timer()));
     }
 
-    @Override
     public CompletableFuture<QueueConsumer> consume(
-            RequestContext context, DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver) {
+            DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver, ConsumerConnection connection) {
         return Serial.caught(() -> {
             QueueName name = name(queue);
             return feed(queue)
                     .consume(
-                            name, name.hasQuorumRules() ? QuorumQueues.effective(terms, name.name()) : terms, receiver);
+                            name,
+                            name.hasQuorumRules() ? QuorumQueues.effective(terms, name.name()) : terms,
+                            receiver,
+                            connection);
         });
     }
 
-    @Override
-    public CompletableFuture<Optional<HeldMessage>> get(RequestContext context, DeclaredQueue queue) {
-        return getAndCount(queue).thenApply(got -> got.map(Feed.Got::message));
-    }
-
-    /** Like {@link #get}. The count is that of the message's partition. */
-    public CompletableFuture<Optional<Feed.Got>> getAndCount(DeclaredQueue queue) {
-        return Serial.caught(() -> feed(queue).get(name(queue)));
+    /** Takes one message, and sees each that was stored before the call. The count is that of the message's partition. */
+    public CompletableFuture<Optional<Feed.Got>> get(DeclaredQueue queue, ConsumerConnection connection) {
+        return Serial.caught(() -> feed(queue).get(name(queue), connection));
     }
 
     @Override

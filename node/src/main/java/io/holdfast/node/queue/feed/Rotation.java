@@ -2,6 +2,8 @@ package io.holdfast.node.queue.feed;
 
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.message.Credit;
+import io.holdfast.node.response.Recipient;
+import io.holdfast.node.response.Reservation;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -51,7 +53,7 @@ final class Rotation {
             return level.isEmpty() ? null : level;
         });
         // Another consumer that shares the credit registers again with the next demand.
-        consumer.terms.credits().forEach(credit -> credit.forget(whenFree));
+        consumer.credits.forEach(credit -> credit.forget(whenFree));
     }
 
     /**
@@ -69,11 +71,11 @@ final class Rotation {
                     break;
                 }
                 int wanted = consumer.hasRoom() && takesPart.test(consumer) ? RECORDS_MAX - records : 0;
-                for (Credit credit : consumer.terms.credits()) {
+                for (Credit credit : consumer.credits) {
                     wanted = Math.min(wanted, credit.available(whenFree) - credits.getOrDefault(credit, 0));
                 }
                 if (wanted > 0) {
-                    for (Credit credit : consumer.terms.credits()) {
+                    for (Credit credit : consumer.credits) {
                         credits.merge(credit, wanted, Integer::sum);
                     }
                     priority = records == 0 ? consumer.terms.priority() : priority;
@@ -82,6 +84,18 @@ final class Rotation {
             }
         }
         return new Demand(records, priority, credits);
+    }
+
+    /** In whose name the next take reserves memory. One slow consumer must not make the others wait. The feed must have a consumer. */
+    Recipient recipient() {
+        for (Set<FeedConsumer> level : byPriority.values()) {
+            for (FeedConsumer consumer : level) {
+                if (!consumer.connection.recipient().isSlow()) {
+                    return consumer.connection.recipient();
+                }
+            }
+        }
+        return byPriority.firstEntry().getValue().iterator().next().connection.recipient();
     }
 
     /** Takes the credit of a demand, as far as it is still there. {@link #deal} gives back what is left of it. */
@@ -100,6 +114,7 @@ final class Rotation {
      */
     int deal(
             List<TakenRecord> records,
+            Reservation memory,
             Map<Credit, Integer> reserved,
             Predicate<FeedConsumer> takesPart,
             BiConsumer<FeedConsumer, TakenRecord> give) {
@@ -125,7 +140,7 @@ final class Rotation {
             }
         }
         unreserve(pool);
-        served.forEach(FeedConsumer::flush);
+        served.forEach(consumer -> consumer.send(memory));
         return given;
     }
 
@@ -139,7 +154,7 @@ final class Rotation {
 
     /** Takes one from each credit of the consumer, or nothing. */
     private boolean pay(FeedConsumer consumer, Map<Credit, Integer> pool) {
-        List<Credit> credits = consumer.terms.credits();
+        List<Credit> credits = consumer.credits;
         for (Credit credit : credits) {
             if (pool.getOrDefault(credit, 0) == 0) {
                 if (credit.take(1, whenFree) == 0) {

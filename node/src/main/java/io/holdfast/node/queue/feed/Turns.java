@@ -74,6 +74,9 @@ final class Turns {
         boolean isEnding;
         int inVain;
 
+        /** Its feed reserves memory for the next record, and keeps its turn meanwhile. */
+        boolean isReserving;
+
         Taker(Seat seat, TakeRequest request, long sinceNanos) {
             this.seat = seat;
             this.request = request;
@@ -81,7 +84,8 @@ final class Turns {
         }
 
         AcquireTerms terms() {
-            return new AcquireTerms(request.getRecordsMax(), request.getBytesMax(), KeptLeases.LEASE_MS);
+            return new AcquireTerms(
+                    request.getRecordsMax(), request.getBytesMax(), KeptLeases.LEASE_MS, request.getRecordBytesMax());
         }
     }
 
@@ -133,7 +137,7 @@ final class Turns {
     private void serve() {
         takers.sort(ORDER);
         int priority = topPriority();
-        boolean isFirst = true;
+        boolean isFirst = returning == null || !returning.isReserving;
         for (Taker taker : takers) {
             if (taker.isEnding) {
                 continue;
@@ -234,6 +238,12 @@ final class Turns {
     private void finish(Taker taker, List<LeasedRecord> records, @Nullable Throwable failure) {
         if (failure != null) {
             takers.remove(taker);
+            if (AcquireTerms.neededBytes(failure) > 0
+                    && taker.request.getMode() != TakeMode.TAKE_MODE_GET
+                    && !takers.isEmpty()) {
+                taker.isReserving = true;
+                expect(taker);
+            }
             taker.result.completeExceptionally(failure);
         } else {
             taker.seat.servedTurn = ++turn;
@@ -247,16 +257,20 @@ final class Turns {
         TakeRequest request = served.request;
         if ((records < request.getRecordsMax() || request.getWantsMore())
                 && takers.stream().anyMatch(other -> other.request.getPriority() < request.getPriority())) {
-            returning = served;
-            serial.schedule(
-                    () -> {
-                        if (returning == served) {
-                            returning = null;
-                            serve();
-                        }
-                    },
-                    RETURN_NANOS);
+            expect(served);
         }
+    }
+
+    private void expect(Taker served) {
+        returning = served;
+        serial.schedule(
+                () -> {
+                    if (returning == served) {
+                        returning = null;
+                        serve();
+                    }
+                },
+                RETURN_NANOS);
     }
 
     private void answer(Taker taker, List<LeasedRecord> records) {

@@ -3,6 +3,7 @@ package io.holdfast.node.session.client;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.message.ConsumerConnection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,6 +34,8 @@ public interface SessionListener {
     CompletableFuture<Void> whenRoom();
 
     Backlog backlog();
+
+    ConsumerConnection connection();
 
     /** What the node says about itself now. Each subject begins with {@code $SYS}. */
     List<LiveMessage> status();

@@ -2,6 +2,7 @@ package io.holdfast.node.session.delivery;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.DeliveryNodeServiceGrpc;
 import io.holdfast.internal.v1.DeliveryProgress;
@@ -31,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Delivers messages to the sessions of this node. It passes the time and changes of homes on to them. Any thread. */
@@ -87,13 +87,13 @@ public final class Deliveries implements AutoCloseable {
                 rates,
                 fallback,
                 logs,
-                new Tails(logs, node.executor()),
+                new Tails(logs, node.memory().share(MemoryUse.SESSION_TAILS), node.executor()),
                 new SharedGroups(node, api, queues, refresh, sharedSubscriptions),
-                retained::read,
-                new AtomicLong(),
+                new RetainedReads(retained, node.executor()),
+                new ReadAheadMemory(node.memory().share(MemoryUse.RESPONSES), System::nanoTime),
                 registry.counter("holdfast.sessions.missed.records"));
         registry.register("holdfast.sessions.read.bytes", (Gauge<Long>)
-                () -> resources.tails().bytes() + resources.readAheadBytes().get());
+                () -> resources.tails().bytes() + resources.readAhead().bytes.get());
         node.api()
                 .addInternal(ApiService.of(DeliveryNodeServiceGrpc.getServiceDescriptor())
                         .unary(

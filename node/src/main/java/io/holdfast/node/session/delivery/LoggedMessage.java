@@ -19,6 +19,8 @@ record LoggedMessage(LiveMessage message, long topicId, int partition, long offs
     /** About what the objects of a message occupy, besides its content. */
     private static final int OVERHEAD_BYTES = 400;
 
+    private static final int HEADER_BYTES = 100;
+
     static LoggedMessage of(TopicRow topic, Subject subject, StoredRecord stored) {
         return new LoggedMessage(
                 message(topic.getName(), subject, stored.getRecord())
@@ -60,6 +62,12 @@ record LoggedMessage(LiveMessage message, long topicId, int partition, long offs
     }
 
     long bytes() {
-        return OVERHEAD_BYTES + message.record().sizeInBytes();
+        return heapBytes(message);
+    }
+
+    static long heapBytes(LiveMessage message) {
+        return OVERHEAD_BYTES
+                + message.record().sizeInBytes()
+                + (long) HEADER_BYTES * message.record().headers().size();
     }
 }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** How the sessions of a node read topics. Callers have checked the permissions. Any thread. */
@@ -37,6 +38,11 @@ final class Logs {
 
     /** By the id of the topic. Thousands of sessions can subscribe at once. */
     private final Map<Long, SharedCall<List<Long>>> endLookups = new ConcurrentHashMap<>();
+
+    /** Reads in progress. Many sessions can be at the same offset. */
+    private final Map<ReadRequest, CompletableFuture<LogPage>> pageReads = new ConcurrentHashMap<>();
+
+    private final Map<ReadRequest, CompletableFuture<Optional<LoggedMessage>>> recordReads = new ConcurrentHashMap<>();
 
     Logs(NodeContext node, ApiCalls api) {
         state = node.state();
@@ -86,6 +92,34 @@ final class Logs {
                 .build();
     }
 
+    /** See {@link HomeReads#follow}. */
+    CompletableFuture<LogPage> page(TopicRow topic, ReadRequest request) {
+        return once(
+                pageReads,
+                request,
+                () -> reads.follow(request)
+                        .thenApply(response -> new LogPage(
+                                response.getRecordsList().stream()
+                                        .flatMap(record -> message(topic, record).stream())
+                                        .filter(message -> !message.isOnlyLive())
+                                        .toList(),
+                                response.getNextOffset(),
+                                response.getHighWatermark())));
+    }
+
+    private static <T> CompletableFuture<T> once(
+            Map<ReadRequest, CompletableFuture<T>> inProgress,
+            ReadRequest request,
+            Supplier<CompletableFuture<T>> read) {
+        CompletableFuture<Void> start = new CompletableFuture<>();
+        CompletableFuture<T> result = inProgress.computeIfAbsent(
+                request,
+                first -> start.thenCompose(ok -> read.get())
+                        .whenComplete((value, failure) -> inProgress.remove(request)));
+        start.complete(null);
+        return result;
+    }
+
     /** Empty if the log no longer has the record. */
     CompletableFuture<Optional<LoggedMessage>> find(long topicId, int partition, long offset) {
         TopicRow topic = state.image().topic(topicId);
@@ -94,6 +128,10 @@ final class Logs {
         }
         // Of the leader: a replica that is behind would not find the record.
         ReadRequest request = request(topic, partition, offset).setRecordsMax(1).build();
+        return once(recordReads, request, () -> find(topic, offset, request));
+    }
+
+    private CompletableFuture<Optional<LoggedMessage>> find(TopicRow topic, long offset, ReadRequest request) {
         return reads.ofLeader(request).handle((response, failure) -> {
             if (failure == null) {
                 return response.getRecordsList().stream()

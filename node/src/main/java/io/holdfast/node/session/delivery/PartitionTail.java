@@ -1,5 +1,6 @@
 package io.holdfast.node.session.delivery;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.session.delivery.TailReaders.Reader;
 import io.holdfast.subject.Subject;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class PartitionTail {
     static final long BYTES_MAX = 8 << 20;
 
-    /** Above it, each partition keeps only what it has read last. */
-    static final long NODE_BYTES_MAX = 32 << 20;
-
     private static final int BATCH_BYTES = 200;
     private static final int FILTER_BYTES = 120;
     private static final int MATCH_BYTES = 8;
 
     private final TailReaders readers;
-    private final AtomicLong nodeBytes;
+    private final MemoryShare memory;
 
     /** By their first offset, without gaps up to {@link #next}. Guarded by this object, like all that follows. */
     private final NavigableMap<Long, Batch> batches = new TreeMap<>();
@@ -47,11 +44,11 @@ final class PartitionTail {
     /** @param version of the readers when the search for matches began */
     private record Batch(Map<SubjectFilter, List<LoggedMessage>> matches, long version, long bytes) {}
 
-    /** @param nodeBytes what all tails of the node keep */
-    PartitionTail(long offset, TailReaders readers, AtomicLong nodeBytes) {
+    /** @param memory of all tails of the node */
+    PartitionTail(long offset, TailReaders readers, MemoryShare memory) {
         this.next = offset;
         this.readers = readers;
-        this.nodeBytes = nodeBytes;
+        this.memory = memory;
     }
 
     /** Takes the records from {@link #next} up to an offset, and wakes the readers that want one. */
@@ -65,12 +62,8 @@ final class PartitionTail {
                 return;
             }
             Batch batch = search(topic, records, woken);
-            batches.put(from, batch);
             next = untilOffset;
-            count(batch.bytes);
-            while (batches.size() > 1 && (bytes > BYTES_MAX || nodeBytes.get() > NODE_BYTES_MAX)) {
-                count(-batches.pollFirstEntry().getValue().bytes);
-            }
+            keep(from, batch);
         }
         woken.forEach(sleep -> sleep.complete(from));
     }
@@ -112,9 +105,21 @@ final class PartitionTail {
         }
     }
 
-    private void count(long added) {
-        bytes += added;
-        nodeBytes.addAndGet(added);
+    /** Older batches make room. If that is not enough, it keeps none, and the readers read the log. */
+    private void keep(long from, Batch batch) {
+        while ((!batches.isEmpty() && bytes + batch.bytes > BYTES_MAX) || !memory.tryTake(batch.bytes)) {
+            if (batches.isEmpty()) {
+                return;
+            }
+            free(batches.pollFirstEntry().getValue());
+        }
+        batches.put(from, batch);
+        bytes += batch.bytes;
+    }
+
+    private void free(Batch batch) {
+        bytes -= batch.bytes;
+        memory.release(batch.bytes);
     }
 
     /** Null if the reader must read the log itself: it is too far behind, or its filters are newer than these messages. */
@@ -188,7 +193,7 @@ final class PartitionTail {
     /** Frees the messages before an offset. */
     synchronized void trim(long untilOffset) {
         Map<Long, Batch> old = batches.headMap(untilOffset);
-        old.values().forEach(batch -> count(-batch.bytes));
+        old.values().forEach(this::free);
         old.clear();
     }
 

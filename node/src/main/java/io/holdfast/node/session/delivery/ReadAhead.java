@@ -1,34 +1,95 @@
 package io.holdfast.node.session.delivery;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.message.ConsumerConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Counts one page of messages that a session has read and not sent, and chooses the size of the next. One thread at a time. */
+/**
+ * The pages of messages that one session has read and not sent. Messages without memory are dropped as soon as they are read, and read
+ * again later. Only on the thread of the session.
+ */
 final class ReadAhead {
-    /** While the sessions of the node have read more than this ahead of their clients, they read small pages. */
-    private static final long NODE_BYTES_MAX = 32 << 20;
+    private final ReadAheadMemory node;
+    private final ConsumerConnection connection;
+    private final Executor thread;
+    private final Set<PageMemory> open = ConcurrentHashMap.newKeySet(1);
+    private final List<PageMemory> polled = new ArrayList<>(0);
+    private boolean isClosed;
 
-    private static final LogPage.Limit PAGE = new LogPage.Limit(500, 128 << 10);
-    private static final LogPage.Limit SMALL_PAGE = new LogPage.Limit(16, 8 << 10);
+    /** The caller closes the memory, or passes it to {@link #polled}. */
+    record Page<P>(P content, PageMemory memory) {}
 
-    private final AtomicLong nodeBytes;
-    private long bytes;
-
-    /** @param nodeBytes of all sessions of the node */
-    ReadAhead(AtomicLong nodeBytes) {
-        this.nodeBytes = nodeBytes;
+    ReadAhead(ReadAheadMemory node, ConsumerConnection connection, Executor thread) {
+        this.node = node;
+        this.connection = connection;
+        this.thread = thread;
     }
 
     LogPage.Limit limit() {
-        return isCrowded() ? SMALL_PAGE : PAGE;
+        return node.limit();
     }
 
-    boolean isCrowded() {
-        return nodeBytes.get() > NODE_BYTES_MAX;
+    /**
+     * Reads until there is memory for the first message. Completes on any thread.
+     *
+     * @param shortened replaces the first messages of a result, and leaves the others to the next read
+     */
+    <P> CompletableFuture<Page<P>> read(
+            Supplier<CompletableFuture<P>> read,
+            Function<P, List<LiveMessage>> messages,
+            BiFunction<P, List<LiveMessage>, P> shortened) {
+        PageMemory memory = new PageMemory(node, connection, open);
+        return untilHeld(
+                        memory,
+                        () -> read.get().thenApply(result -> {
+                            List<LiveMessage> all = messages.apply(result);
+                            List<LiveMessage> held = memory.hold(all);
+                            return held.isEmpty() && !all.isEmpty()
+                                    ? Optional.<P>empty()
+                                    : Optional.of(shortened.apply(result, held));
+                        }))
+                .whenComplete((page, failure) -> {
+                    if (failure != null) {
+                        memory.close();
+                    }
+                });
     }
 
-    /** Replaces the page before. */
-    void hold(long pageBytes) {
-        nodeBytes.addAndGet(pageBytes - bytes);
-        bytes = pageBytes;
+    private <P> CompletableFuture<Page<P>> untilHeld(
+            PageMemory memory, Supplier<CompletableFuture<Optional<P>>> attempt) {
+        if (isClosed) {
+            return CompletableFuture.failedFuture(PageMemory.closed());
+        }
+        return attempt.get()
+                .thenCompose(held -> held.isPresent()
+                        ? CompletableFuture.completedFuture(new Page<>(held.get(), memory))
+                        : memory.whenGranted()
+                                .handleAsync((ok, cancelled) -> untilHeld(memory, attempt), thread)
+                                .thenCompose(again -> again));
+    }
+
+    /** The outflow has got all messages of the page that it will get. */
+    void polled(PageMemory page) {
+        polled.add(page);
+    }
+
+    /** The outflow has given the connection all that it has got. */
+    void sent() {
+        polled.forEach(PageMemory::closeWhenWritten);
+        polled.clear();
+    }
+
+    void close() {
+        isClosed = true;
+        open.forEach(PageMemory::close);
     }
 }

@@ -7,12 +7,10 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.router.FallbackTopic;
 import io.holdfast.node.security.UserRates;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * What all sessions of a node use.
  *
- * @param readAheadBytes of the messages that sessions have read and not sent
  * @param missed records that retention has deleted before a session has read them
  */
 record Resources(
@@ -23,8 +21,8 @@ record Resources(
         Logs logs,
         Tails tails,
         SharedGroups shares,
-        RetainedScans.Source retained,
-        AtomicLong readAheadBytes,
+        RetainedReads retained,
+        ReadAheadMemory readAhead,
         Counter missed) {
 
     private static final int REFRESHES_MAX = 5;

@@ -63,12 +63,18 @@ final class RetainedScans {
     /** Whether a subscription outside page 0 has had a scan. */
     private boolean hasPages;
 
+    /** Of the last read, until the scans have returned its messages. */
+    private @Nullable PageMemory memory;
+
+    /** How many messages the pages of the scans have. */
+    private int waiting;
+
     private boolean isReading;
     private boolean isStopped;
 
     /** See {@link RetainedMessages#read}. */
     interface Source {
-        CompletableFuture<RetainedMessages.Page> read(
+        CompletableFuture<ReadAhead.Page<RetainedMessages.Page>> read(
                 List<SubjectFilter> filters, @Nullable Subject after, int messagesMax);
     }
 
@@ -147,12 +153,20 @@ final class RetainedScans {
     }
 
     void remove(Subscribed subscribed) {
-        scans.remove(subscribed);
+        Scan removed = scans.remove(subscribed);
+        passed(removed == null ? 0 : removed.page.size());
         if (scans.isEmpty()) {
             newest = 0;
             newer.clear();
             logged.clear();
-            readAhead.hold(0);
+        }
+    }
+
+    private void passed(int messages) {
+        waiting -= messages;
+        if (waiting == 0 && memory != null) {
+            readAhead.polled(memory);
+            memory = null;
         }
     }
 
@@ -196,6 +210,7 @@ final class RetainedScans {
             RetainedMessages.Retained next = scan.page.poll();
             if (next != null) {
                 scan.after = next.subject();
+                passed(1);
                 if (!isReplaced(scan, next.subject(), isUnread)) {
                     return Outgoing.of(
                             message(next), Match.of(scan.subscribed), new Outgoing.IsRetained(next.subject()));
@@ -238,7 +253,7 @@ final class RetainedScans {
                                 return;
                             }
                             if (failure == null) {
-                                take(readers, page);
+                                take(readers, page.content(), page.memory());
                                 endRead();
                             } else {
                                 timer.schedule(() -> thread.execute(this::endRead), RETRY_NANOS);
@@ -248,7 +263,7 @@ final class RetainedScans {
     }
 
     /** Only the first scan takes a page that is not the last, so that the session holds one page at a time. */
-    private void take(List<Scan> readers, RetainedMessages.Page page) {
+    private void take(List<Scan> readers, RetainedMessages.Page page, PageMemory ofPage) {
         boolean isLast = page.next() == null;
         scansPerRead = isLast ? Math.min(2 * scansPerRead, SCANS_PER_READ_MAX) : Math.max(1, readers.size() / 2);
         for (Scan scan : isLast ? readers : readers.subList(0, 1)) {
@@ -257,12 +272,11 @@ final class RetainedScans {
                     .forEach(scan.page::add);
             scan.next = page.next();
             scan.hasLastPage = isLast;
+            waiting += scans.get(scan.subscribed) == scan ? scan.page.size() : 0;
         }
-        if (!scans.isEmpty()) {
-            readAhead.hold(page.messages().stream()
-                    .mapToLong(one -> one.record().sizeInBytes())
-                    .sum());
-        }
+        memory = ofPage;
+        ofPage.sending();
+        passed(0);
     }
 
     private void endRead() {
@@ -271,9 +285,10 @@ final class RetainedScans {
     }
 
     /** The message that is retained now. */
-    CompletableFuture<Optional<LiveMessage>> find(Subject subject) {
+    CompletableFuture<ReadAhead.Page<Optional<LiveMessage>>> find(Subject subject) {
         return retained.read(List.of(SubjectFilter.of(subject)), null, 1)
-                .thenApply(page -> page.messages().stream().findFirst().map(RetainedScans::message));
+                .thenApply(page -> new ReadAhead.Page<>(
+                        page.content().messages().stream().findFirst().map(RetainedScans::message), page.memory()));
     }
 
     private static LiveMessage message(RetainedMessages.Retained retained) {
@@ -285,7 +300,6 @@ final class RetainedScans {
     /** Its scans stay. */
     void stop() {
         isStopped = true;
-        readAhead.hold(0);
     }
 
     /** @param ofFirstPage their scans are stored by name. The other subscriptions store the numbers of theirs */

@@ -8,13 +8,10 @@ import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.live.LiveMessage;
-import io.holdfast.node.live.LogPlace;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.session.client.Answer;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.client.Subscription;
-import io.holdfast.node.session.delivery.Flights.Flight;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,10 +80,17 @@ public final class SessionDelivery implements OpenCall {
         supplies = new Supplies(resources, client, table, receiveMax, this::proceed);
         saves = new Saves(client, stored, table, this::progress);
         outflow = new Outflow(
-                client.listener(), flights, new ForOutflow(), resources.logs().timer());
+                client.listener(),
+                flights,
+                new OutflowSession(resources, client, supplies, saves, this::releases),
+                resources.logs().timer());
         status = new StatusFlow(client.listener(), table);
         releases = new LiveReleases(resources, client, supplies, outflow);
         live = new LiveFlow(client, table, supplies.log::follows, supplies.retained, releases.order);
+    }
+
+    private LiveReleases releases() {
+        return releases;
     }
 
     private void proceed() {
@@ -408,7 +412,6 @@ public final class SessionDelivery implements OpenCall {
     void tick() {
         ifWorking(() -> {
             supplies.log.tick();
-            supplies.shared.adjustCredit();
             members().forEach(ShareMember::tick);
             releases.tick();
             if (live.isRunning()) {
@@ -467,46 +470,8 @@ public final class SessionDelivery implements OpenCall {
         isClosed = true;
         onClosed.accept(this);
         table.all().forEach(Subscribed::close);
-        supplies.log.stop();
-        supplies.retained.stop();
+        supplies.stop();
         outflow.stop();
         return isResumed ? saves.save().exceptionally(failure -> null) : DONE;
-    }
-
-    private final class ForOutflow implements Outflow.Session {
-        @Override
-        public @Nullable Outgoing poll() {
-            return supplies.poll();
-        }
-
-        @Override
-        public CompletableFuture<Optional<Outgoing>> find(Flight flight) {
-            return supplies.find(flight);
-        }
-
-        @Override
-        public CompletableFuture<Void> save() {
-            return saves.save();
-        }
-
-        @Override
-        public void sending(LiveMessage message) {
-            LogPlace place = message.place();
-            if (place != null) {
-                releases.releaseBefore(message.subject(), place);
-            }
-        }
-
-        @Override
-        public void sentAll() {
-            releases.release();
-        }
-
-        @Override
-        public CompletableFuture<Void> consumed(int bytes) {
-            return resources.node().access().isEnforced()
-                    ? resources.rates().deliver(client.context(), bytes, false)
-                    : DONE;
-        }
     }
 }

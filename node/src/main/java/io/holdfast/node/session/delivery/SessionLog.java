@@ -51,6 +51,8 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     /** Of one partition. */
     private final Deque<LoggedMessage> waiting = new ArrayDeque<>(0);
 
+    private @Nullable PageMemory ofWaiting;
+
     /** Null without filters. */
     private volatile @Nullable FollowedTopics topics;
 
@@ -75,11 +77,11 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     private boolean isWanted;
     private boolean isStopped;
 
-    SessionLog(Resources resources, Client client, Runnable hasMessages) {
+    SessionLog(Resources resources, Client client, ReadAhead readAhead, Runnable hasMessages) {
         this.resources = resources;
         this.client = client;
         this.hasMessages = hasMessages;
-        readAhead = new ReadAhead(resources.readAheadBytes());
+        this.readAhead = readAhead;
         homes = resources.image().homes();
         order = new HomeOrder(this, client.thread(), resources.logs().timer());
         follower = new Follower(
@@ -188,7 +190,8 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
         resources.tails().leave(topicId);
         if (!waiting.isEmpty() && waiting.element().topicId() == topicId) {
             waiting.clear();
-            readAhead.hold(0);
+            endPage();
+            client.thread().execute(hasMessages); // the outflow frees the page
         }
     }
 
@@ -227,17 +230,26 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     @Nullable
     LoggedMessage poll() {
         LoggedMessage next = waiting.poll();
+        if (waiting.isEmpty()) {
+            endPage();
+        }
         if (next == null && !isWanted) {
-            readAhead.hold(0);
             isWanted = true;
             follower.resume();
         }
         return next;
     }
 
+    private void endPage() {
+        if (ofWaiting != null) {
+            readAhead.polled(ofWaiting);
+            ofWaiting = null;
+        }
+    }
+
     @Override
-    public LogPage.Limit limit() {
-        return readAhead.limit();
+    public ReadAhead readAhead() {
+        return readAhead;
     }
 
     @Override
@@ -302,10 +314,11 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     }
 
     @Override
-    public void take(List<LoggedMessage> messages) {
+    public void take(List<LoggedMessage> messages, PageMemory memory) {
         isWanted = false;
         waiting.addAll(messages);
-        readAhead.hold(messages.stream().mapToLong(LoggedMessage::bytes).sum());
+        ofWaiting = memory;
+        memory.sending();
         hasMessages.run();
     }
 
@@ -367,6 +380,5 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
             resources.tails().leave(id);
         });
         resources.tails().readers.removeAll(reader);
-        readAhead.hold(0);
     }
 }

@@ -84,8 +84,15 @@ final class ShareMember {
 
     private void join(TopicRow topic) {
         ConsumerTerms terms = new ConsumerTerms(client.id(), false, 0, List.of(inbox.credit));
-        CompletableFuture<QueueConsumer> consumer =
-                resources.shares().join(topic, share, start, terms, new Receiver(topic));
+        CompletableFuture<QueueConsumer> consumer = resources
+                .shares()
+                .join(
+                        topic,
+                        share,
+                        start,
+                        terms,
+                        new Receiver(topic),
+                        client.listener().connection());
         consumers.put(topic.getTopicId(), consumer);
         consumer.whenCompleteAsync(
                 (joined, failure) -> {

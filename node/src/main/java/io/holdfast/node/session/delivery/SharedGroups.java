@@ -6,12 +6,13 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
-import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.pubsub.ApiCalls;
+import io.holdfast.node.queue.feed.LoggedQueues;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
@@ -62,7 +63,7 @@ public final class SharedGroups {
 
     private final NodeContext node;
     private final ApiCalls api;
-    private final QueueReader queues;
+    private final LoggedQueues queues;
     private final MetadataRefresh refresh;
     private final Supplier<CompletableFuture<Set<String>>> storedNames;
 
@@ -75,7 +76,7 @@ public final class SharedGroups {
     SharedGroups(
             NodeContext node,
             ApiCalls api,
-            QueueReader queues,
+            LoggedQueues queues,
             MetadataRefresh refresh,
             Supplier<CompletableFuture<Set<String>>> storedNames) {
         this.node = node;
@@ -122,9 +123,14 @@ public final class SharedGroups {
 
     /** @param start of the group, if it does not exist yet */
     CompletableFuture<QueueConsumer> join(
-            TopicRow topic, Share share, Start start, ConsumerTerms terms, MessageReceiver receiver) {
+            TopicRow topic,
+            Share share,
+            Start start,
+            ConsumerTerms terms,
+            MessageReceiver receiver,
+            ConsumerConnection connection) {
         return group(topic, share, start)
-                .thenCompose(group -> queues.consume(node.ownRequest(), queue(group), terms, receiver));
+                .thenCompose(group -> queues.consume(queue(group), terms, receiver, connection));
     }
 
     private CompletableFuture<GroupRow> group(TopicRow topic, Share share, Start start) {

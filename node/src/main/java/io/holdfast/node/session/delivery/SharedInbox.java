@@ -17,50 +17,26 @@ final class SharedInbox {
 
     final Credit credit;
 
-    private final int leasesMax;
-    private final ReadAhead readAhead;
     private final Runnable hasMessages;
     private final Deque<Leased> waiting = new ArrayDeque<>(0);
     private CompletableFuture<Void> emptied = CompletableFuture.completedFuture(null);
 
-    private long bytes;
+    record Leased(Subscribed subscribed, LiveMessage message, LeasedMessage lease) {}
 
-    record Leased(Subscribed subscribed, LiveMessage message, LeasedMessage lease) {
-        long bytes() {
-            return message.record().sizeInBytes();
-        }
-    }
-
-    SharedInbox(int receiveMax, ReadAhead readAhead, Runnable hasMessages) {
-        this.leasesMax = Math.min(receiveMax, LEASES_MAX);
-        this.readAhead = readAhead;
+    SharedInbox(int receiveMax, Runnable hasMessages) {
         this.hasMessages = hasMessages;
-        credit = new Credit(leases());
+        credit = new Credit(Math.min(receiveMax, LEASES_MAX));
     }
 
-    /** While the sessions of the node hold too much, each takes one message at a time. Call it regularly. */
-    void adjustCredit() {
-        credit.limit(leases());
-    }
-
-    private int leases() {
-        return readAhead.isCrowded() ? 1 : leasesMax;
-    }
-
-    private void count(long growth) {
-        bytes += growth;
-        readAhead.hold(bytes);
-    }
-
-    /** Completes when the session has taken all. */
+    /** Completes when the session has taken all. Their feed counts their memory. */
     CompletableFuture<Void> add(List<Leased> messages) {
         if (waiting.isEmpty() && !messages.isEmpty()) {
             emptied = new CompletableFuture<>();
         }
         waiting.addAll(messages);
-        count(messages.stream().mapToLong(Leased::bytes).sum());
+
         hasMessages.run();
-        adjustCredit();
+
         return emptied;
     }
 
@@ -70,7 +46,7 @@ final class SharedInbox {
         if (next == null) {
             return null;
         }
-        count(-next.bytes());
+
         checkEmptied();
         return Outgoing.of(next.message, Match.of(next.subscribed), new Outgoing.Leased(next.lease));
     }
@@ -82,7 +58,6 @@ final class SharedInbox {
             if (one.subscribed.equals(subscribed)) {
                 one.lease.giveBack();
                 all.remove();
-                count(-one.bytes());
             }
         }
         checkEmptied();

@@ -17,6 +17,7 @@ final class Supplies {
     private final Resources resources;
     private final Client client;
     private final SubscriptionTable table;
+    final ReadAhead readAhead;
     final RetainedScans retained;
     final SessionLog log;
     final SharedInbox shared;
@@ -26,14 +27,15 @@ final class Supplies {
         this.resources = resources;
         this.client = client;
         this.table = table;
+        readAhead = new ReadAhead(resources.readAhead(), client.listener().connection(), client.thread());
         retained = new RetainedScans(
-                resources.retained(),
-                new ReadAhead(resources.readAheadBytes()),
+                resources.retained().of(readAhead),
+                readAhead,
                 client.thread(),
                 resources.logs().timer(),
                 hasMessages);
-        log = new SessionLog(resources, client, hasMessages);
-        shared = new SharedInbox(receiveMax, new ReadAhead(resources.readAheadBytes()), hasMessages);
+        log = new SessionLog(resources, client, readAhead, hasMessages);
+        shared = new SharedInbox(receiveMax, hasMessages);
     }
 
     /** Retained messages come first, so that none follows a newer message of its subject. */
@@ -81,17 +83,32 @@ final class Supplies {
 
     /** See {@link Outflow.Session#find}. A delivery that has begun outlives its subscription, but not the permission. */
     CompletableFuture<Optional<Outgoing>> find(Flight flight) {
-        CompletableFuture<Optional<LiveMessage>> found;
+        CompletableFuture<ReadAhead.Page<Optional<LiveMessage>>> found;
         if (flight.origin instanceof Outgoing.InLog at) {
-            found = resources
-                    .logs()
-                    .find(at.topicId(), at.partition(), at.offset())
-                    .thenApply(logged -> logged.map(LoggedMessage::message));
+            found = readAhead.read(
+                    () -> resources
+                            .logs()
+                            .find(at.topicId(), at.partition(), at.offset())
+                            .thenApply(logged -> logged.map(LoggedMessage::message)),
+                    message -> message.stream().toList(),
+                    (message, held) -> held.stream().findFirst());
         } else {
             found = retained.find(((Outgoing.IsRetained) flight.origin).subject());
         }
         return found.thenApplyAsync(
-                message -> message.filter(this::isPermitted).map(one -> again(one, flight)), client.thread());
+                page -> {
+                    page.memory().sending();
+                    readAhead.polled(page.memory());
+                    return page.content().filter(this::isPermitted).map(one -> again(one, flight));
+                },
+                client.thread());
+    }
+
+    /** The positions and scans stay. */
+    void stop() {
+        log.stop();
+        retained.stop();
+        readAhead.close();
     }
 
     private boolean isPermitted(LiveMessage message) {

@@ -2,12 +2,12 @@ package io.holdfast.node.session.delivery;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The tails of the topics that sessions of this node follow. Any thread. */
 final class Tails {
@@ -15,14 +15,15 @@ final class Tails {
 
     private final Logs logs;
     private final Executor executor;
-    private final AtomicLong bytes = new AtomicLong();
+    private final MemoryShare memory;
 
     /** By the id of the topic. Guarded by this object, like {@link #users}. */
     private final Map<Long, TopicTail> tails = new HashMap<>();
 
     private final Multiset<Long> users = HashMultiset.create();
 
-    Tails(Logs logs, Executor executor) {
+    Tails(Logs logs, MemoryShare memory, Executor executor) {
+        this.memory = memory;
         this.logs = logs;
         this.executor = executor;
     }
@@ -31,7 +32,7 @@ final class Tails {
     synchronized TopicTail join(TopicRow topic) {
         users.add(topic.getTopicId());
         return tails.computeIfAbsent(topic.getTopicId(), id -> {
-            TopicTail tail = new TopicTail(topic, logs, readers, bytes, executor);
+            TopicTail tail = new TopicTail(topic, logs, readers, memory, executor);
             tail.tick(topic);
             return tail;
         });
@@ -55,7 +56,7 @@ final class Tails {
     }
 
     long bytes() {
-        return bytes.get();
+        return memory.used();
     }
 
     synchronized void close() {

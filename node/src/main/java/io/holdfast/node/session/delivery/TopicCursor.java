@@ -7,7 +7,6 @@ import io.holdfast.node.pubsub.HomeOrder;
 import io.holdfast.node.pubsub.HomeReads;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ReadRequest;
-import io.holdfast.v1.ReadResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,14 +42,14 @@ final class TopicCursor implements Follower.Source {
 
     /** What takes the messages. */
     interface Pages {
-        LogPage.Limit limit();
+        ReadAhead readAhead();
 
         /** Completes with the messages that the session may get. */
         CompletableFuture<List<LoggedMessage>> permitted(List<LoggedMessage> messages);
 
         HomeOrder order();
 
-        void take(List<LoggedMessage> messages);
+        void take(List<LoggedMessage> messages, PageMemory memory);
 
         /** Retention has deleted records before the session has read them. */
         void missed(long records);
@@ -107,10 +107,12 @@ final class TopicCursor implements Follower.Source {
         CompletableFuture<Long> sleep = sleeps.remove(partition);
         long from = sleep == null ? offset : Math.max(offset, sleep.getNow(offset));
         next.put(partition, from);
-        return read(partition, from)
-                .thenCompose(page -> pages.permitted(page.messages())
-                        .thenCompose(messages ->
-                                inOrder(partition, new LogPage(messages, page.nextOffset(), page.endOffset()))))
+        return read(partition, from).thenCompose(read -> sendable(partition, read.content(), read.memory()));
+    }
+
+    private CompletableFuture<Follower.Page> sendable(int partition, LogPage read, PageMemory memory) {
+        return pages.permitted(read.messages())
+                .thenCompose(messages -> inOrder(partition, new LogPage(messages, read.nextOffset(), read.endOffset())))
                 .thenApply(page -> new Follower.Page(
                         page.nextOffset(),
                         page.endOffset(),
@@ -118,8 +120,14 @@ final class TopicCursor implements Follower.Source {
                                 ? null
                                 : () -> {
                                     next.put(partition, page.nextOffset());
-                                    pages.take(page.messages());
-                                }));
+                                    pages.take(page.messages(), memory);
+                                },
+                        memory::closeUnlessSending))
+                .whenComplete((page, failure) -> {
+                    if (failure != null) {
+                        memory.close();
+                    }
+                });
     }
 
     /** Ends a page before the first message that must wait for another log. */
@@ -139,41 +147,45 @@ final class TopicCursor implements Follower.Source {
     }
 
     /** Completes on the thread of the session. */
-    private CompletableFuture<LogPage> read(int partition, long offset) {
-        LogPage.Limit limit = pages.limit();
+    private CompletableFuture<ReadAhead.Page<LogPage>> read(int partition, long offset) {
+        long[] version = new long[1];
+        CompletableFuture<ReadAhead.Page<LogPage>> read = pages.readAhead()
+                .read(
+                        () -> readOnce(partition, offset, used -> version[0] = used),
+                        LogPage::contents,
+                        LogPage::shortened);
+        return read.isDone()
+                ? read
+                : read.thenComposeAsync(
+                        page -> {
+                            if (version[0] >= reader.version()) {
+                                return CompletableFuture.completedFuture(page);
+                            }
+                            // A late read with the old filters would pass over the first messages of a new
+                            // subscription.
+                            page.memory().close();
+                            return read(partition, offset);
+                        },
+                        thread);
+    }
+
+    /** @param validUntil gets the last version of the filters for which the page is complete */
+    private CompletableFuture<LogPage> readOnce(int partition, long offset, LongConsumer validUntil) {
+        LogPage.Limit limit = pages.readAhead().limit();
         PartitionTail ofPartition = tail.partition(partition);
         LogPage recent = ofPartition == null ? null : ofPartition.read(reader, offset, limit);
+        validUntil.accept(recent == null && reader.filters().size() > FILTERS_MAX ? Long.MAX_VALUE : reader.version());
         if (recent != null) {
             return CompletableFuture.completedFuture(recent);
         }
         Set<SubjectFilter> filters = reader.filters();
-        long version = reader.version();
         ReadRequest.Builder request = Logs.request(topic, partition, offset)
                 .setRecordsMax(limit.messages())
                 .setBytesMax(limit.bytes());
         if (filters.size() <= FILTERS_MAX) {
             filters.forEach(filter -> request.addSubjects(filter.toString()));
         }
-        TopicRow read = topic;
-        return logs.reads()
-                .follow(request.build())
-                .thenApply(response -> page(read, response))
-                // A late read with the old filters would pass over the first messages of a new subscription.
-                .thenComposeAsync(
-                        page -> request.getSubjectsCount() == 0 || version == reader.version()
-                                ? CompletableFuture.completedFuture(page)
-                                : read(partition, offset),
-                        thread);
-    }
-
-    private static LogPage page(TopicRow topic, ReadResponse response) {
-        return new LogPage(
-                response.getRecordsList().stream()
-                        .flatMap(record -> Logs.message(topic, record).stream())
-                        .filter(message -> !message.isOnlyLive())
-                        .toList(),
-                response.getNextOffset(),
-                response.getHighWatermark());
+        return logs.page(topic, request.build());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.holdfast.node.session.delivery;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.pubsub.Follower;
 import io.holdfast.node.pubsub.HomeReads;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the new records of one topic, once for all sessions of this node. Its state belongs to its tasks. Any thread. */
@@ -25,7 +25,7 @@ final class TopicTail implements Follower.Source {
 
     private final Logs logs;
     private final TailReaders readers;
-    private final AtomicLong nodeBytes;
+    private final MemoryShare memory;
     private final Executor inOrder;
     private final Map<Integer, PartitionTail> partitions = new ConcurrentHashMap<>();
     private final Map<Integer, Long> next = new HashMap<>();
@@ -40,11 +40,11 @@ final class TopicTail implements Follower.Source {
     private boolean isClosed;
     private int ticks;
 
-    TopicTail(TopicRow topic, Logs logs, TailReaders readers, AtomicLong nodeBytes, Executor executor) {
+    TopicTail(TopicRow topic, Logs logs, TailReaders readers, MemoryShare memory, Executor executor) {
         this.topic = topic;
         this.logs = logs;
         this.readers = readers;
-        this.nodeBytes = nodeBytes;
+        this.memory = memory;
         inOrder = MoreExecutors.newSequentialExecutor(executor);
     }
 
@@ -85,7 +85,7 @@ final class TopicTail implements Follower.Source {
         for (int partition = next.size(); partition < topic.getAssignmentsCount(); partition++) {
             long offset = partition < offsets.size() ? offsets.get(partition) : 0;
             next.put(partition, offset);
-            partitions.put(partition, new PartitionTail(offset, readers, nodeBytes));
+            partitions.put(partition, new PartitionTail(offset, readers, memory));
             to.add(this, partition);
         }
         to.resume();

@@ -111,12 +111,16 @@ final class FakeLeader implements Leaders {
                                 .setNeedsHeld(take.getEpoch() != epoch)
                                 .build());
             } else if (!ready.isEmpty() || take.getMode() != TakeMode.TAKE_MODE_WAIT) {
-                waiting.remove(take).complete(lease(take.getRecordsMax()));
+                waiting.remove(take).complete(lease(take));
             }
         }
     }
 
-    private TakeResponse lease(int max) {
+    private TakeResponse lease(TakeRequest take) {
+        if (!ready.isEmpty() && take.getRecordBytesMax() > 0 && leadingZeros > take.getRecordBytesMax()) {
+            return TakeResponse.newBuilder().setNeededBytes(leadingZeros).build();
+        }
+        long max = Math.min(take.getRecordsMax(), Math.max(1, take.getBytesMax() / (1 + leadingZeros)));
         TakeResponse.Builder response = TakeResponse.newBuilder();
         lastLeaseId++;
         while (response.getRecordsCount() < max && !ready.isEmpty()) {

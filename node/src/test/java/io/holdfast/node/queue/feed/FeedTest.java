@@ -8,6 +8,7 @@ import io.holdfast.node.message.ConsumerTerms;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.TestSocket;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import java.time.Duration;
@@ -106,7 +107,7 @@ class FeedTest {
         };
 
         CompletableFuture<Integer> knownAtAdmission = feed.consume(
-                        QueueName.NONE, new ConsumerTerms("c", false, 0, List.of()), null)
+                        QueueName.NONE, new ConsumerTerms("c", false, 0, List.of()), null, new TestSocket().connection)
                 .thenApply(consumer -> leader.attendance.getConsumers());
         steps.runAll();
 
@@ -306,7 +307,7 @@ class FeedTest {
                 case 3 -> faulty.changeTerm();
                 case 4 -> some.settleAll(Verdict.REQUEUE);
                 case 5 ->
-                    tested.get(new QueueName("q", true, false))
+                    tested.get(new QueueName("q", true, false), new TestSocket().connection)
                             .thenAccept(
                                     got -> got.ifPresent(one -> one.message().settle(Verdict.ACCEPT)));
                 case 6, 7, 8 -> faulty.append(1 + random.nextInt(4));

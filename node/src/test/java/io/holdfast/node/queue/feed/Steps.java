@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 
 /** Tasks and time that pass only when a test says so. One thread. */
-final class Steps implements Executor, Timer {
+public final class Steps implements Executor, Timer {
     private record Timed(long atNanos, Runnable task) {}
 
     private final List<Runnable> tasks = new ArrayList<>();
@@ -34,7 +34,7 @@ final class Steps implements Executor, Timer {
         return nowNanos;
     }
 
-    void runAll() {
+    public void runAll() {
         for (int count = 0; !tasks.isEmpty(); count++) {
             if (count == 1_000_000) {
                 throw new AssertionError("the tasks do not come to rest");
@@ -50,7 +50,7 @@ final class Steps implements Executor, Timer {
     }
 
     /** Makes the tasks that become due ready to run. */
-    void pass(Duration time) {
+    public void pass(Duration time) {
         nowNanos += time.toNanos();
         timed.removeIf(one -> one.atNanos <= nowNanos && tasks.add(one.task));
     }

@@ -7,6 +7,7 @@ import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.TestSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,11 @@ final class TestConsumer implements MessageReceiver {
     }
 
     TestConsumer(Feed feed, ConsumerTerms terms) {
-        running = feed.consume(new QueueName("q", true, false), terms, this);
+        this(feed, terms, new TestSocket());
+    }
+
+    TestConsumer(Feed feed, ConsumerTerms terms, TestSocket socket) {
+        running = feed.consume(new QueueName("q", true, false), terms, this, socket.connection);
     }
 
     @Override

@@ -110,6 +110,20 @@ class TurnsTest implements Turns.Source {
     }
 
     @Test
+    void shouldKeepTheTurnOfAFeedThatReservesMemoryForAMoment() {
+        await(a, 0, 10);
+        await(b, 0, 10);
+
+        waits.remove("a").completeExceptionally(AcquireTerms.needs(1 << 20));
+        steps.runAll();
+        assertThat(waits).isEmpty();
+
+        steps.pass(Duration.ofSeconds(1));
+        steps.runAll();
+        assertThat(waits).containsOnlyKeys("b");
+    }
+
+    @Test
     void shouldNotWaitForeverForAHigherPriority() {
         await(a, 0, 10);
         await(b, 1, 2);

@@ -6,6 +6,8 @@ import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveBus;
 import io.holdfast.node.live.LiveMessage;
+import io.holdfast.node.message.ConsumerConnection;
+import io.holdfast.node.message.TestSocket;
 import io.holdfast.node.session.client.Delivery;
 import io.holdfast.node.session.client.Ending;
 import io.holdfast.node.session.client.Publication;
@@ -33,6 +35,7 @@ final class FakeConnection implements SessionListener {
                     new LiveLimits(1, 1 << 20, 8 << 20), TestMemory.ofDefaultNode(), new MetricRegistry())
             .openBacklog(() -> {});
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
+    final TestSocket socket = new TestSocket();
     int valueBytesMax = Integer.MAX_VALUE;
 
     static String value(LiveMessage message) {
@@ -90,6 +93,11 @@ final class FakeConnection implements SessionListener {
     @Override
     public Backlog backlog() {
         return backlog;
+    }
+
+    @Override
+    public ConsumerConnection connection() {
+        return socket.connection;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.holdfast.node.session.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.log.RecordConversion;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +23,8 @@ class PartitionTailTest {
     private static final LogPage.Limit ALL = new LogPage.Limit(1_000, Integer.MAX_VALUE);
 
     private final TailReaders readers = new TailReaders();
-    private final AtomicLong nodeBytes = new AtomicLong();
-    private final PartitionTail tail = new PartitionTail(10, readers, nodeBytes);
+    private final MemoryShare memory = MemoryShare.of(32 << 20);
+    private final PartitionTail tail = new PartitionTail(10, readers, memory);
     private long next = 10;
 
     private Reader reader(String... filters) {
@@ -112,6 +112,19 @@ class PartitionTailTest {
     }
 
     @Test
+    void shouldSendReadersToTheLogWhileOtherPartitionsHaveAllMemory() {
+        Reader reader = reader("a");
+        CompletableFuture<Long> sleep = tail.sleep(reader, 10);
+        memory.take(memory.bytesMax());
+
+        append("a");
+
+        assertThat(sleep).isCompletedWithValue(10L);
+        assertThat(tail.read(reader, 10, ALL)).isNull();
+        assertThat(memory.used()).isEqualTo(memory.bytesMax());
+    }
+
+    @Test
     void shouldKeepOnlyItsLimitAndFreeAllWhenClosed() {
         Reader reader = reader("a");
         String large = "x".repeat(1 << 20);
@@ -120,10 +133,10 @@ class PartitionTailTest {
         }
         CompletableFuture<Long> sleep = tail.sleep(reader, next);
 
-        assertThat(nodeBytes.get()).isBetween(1L, PartitionTail.BYTES_MAX);
+        assertThat(memory.used()).isBetween(1L, PartitionTail.BYTES_MAX);
         assertThat(tail.read(reader, 10, ALL)).isNull();
         tail.close();
-        assertThat(nodeBytes).hasValue(0);
+        assertThat(memory.used()).isZero();
         assertThat(sleep).isCompletedWithValue(next);
     }
 }

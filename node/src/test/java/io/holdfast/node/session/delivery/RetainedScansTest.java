@@ -2,6 +2,7 @@ package io.holdfast.node.session.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.live.LiveMessage;
@@ -10,14 +11,12 @@ import io.holdfast.node.retained.RetainedMessages;
 import io.holdfast.node.router.Router;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.subject.Subject;
-import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -25,14 +24,19 @@ import org.junit.jupiter.api.Test;
 class RetainedScansTest {
     private final FakeConnection connection = new FakeConnection();
     private final NavigableSet<Subject> subjects = new TreeSet<>();
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final ReadAheadMemory memory = new ReadAheadMemory(MemoryShare.of(1 << 20), () -> 0);
+    private final ReadAhead readAhead = new ReadAhead(memory, connection.connection(), connection.thread());
     private final RetainedScans scans = new RetainedScans(
-            this::read, new ReadAhead(heldBytes), connection.thread(), (task, nanos) -> task.run(), () -> {});
+            (filters, after, max) ->
+                    readAhead.read(() -> read(after), RetainedReads::contents, RetainedReads::shortened),
+            readAhead,
+            connection.thread(),
+            (task, nanos) -> task.run(),
+            () -> {});
     private int failures;
 
     /** Pages of two. */
-    private CompletableFuture<RetainedMessages.Page> read(
-            List<SubjectFilter> filters, @Nullable Subject after, int messagesMax) {
+    private CompletableFuture<RetainedMessages.Page> read(@Nullable Subject after) {
         if (failures-- > 0) {
             return CompletableFuture.failedFuture(Router.stopping());
         }
@@ -74,7 +78,8 @@ class RetainedScansTest {
         answered.run();
         assertThat(poll(9)).containsExactly("a", "b", "c", "d");
         assertThat(scans.isEmpty()).isTrue();
-        assertThat(heldBytes).hasValue(0);
+        readAhead.sent();
+        assertThat(memory.bytes).hasValue(0);
     }
 
     @Test
