@@ -25,6 +25,11 @@ final class NodeLoops {
         this.choice = choice;
     }
 
+    /** The number of loops that get new replicas. */
+    int count() {
+        return choice.count();
+    }
+
     KnownNodes nodes() {
         return nodes;
     }

@@ -2,6 +2,7 @@ package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
@@ -64,6 +65,7 @@ final class SharedHost implements GroupHost, Closeable {
         this.self = setup.self();
         this.loops = loops;
         this.journal = Journal.open(folder, setup.journal());
+        journal.limitIndex(setup.memory().share(MemoryUse.RAFT_INDEX).bytesMax() / loops.count());
         journal.groups().forEach(id -> known.add(new GroupId(id)));
         known.stream()
                 .filter(id -> journal.group(id.uuid()).lastWithoutPayload(0) > 0)

@@ -47,6 +47,8 @@ public final class Journal implements Closeable {
     private long heldBytesMax = Long.MAX_VALUE;
     private long neededBytes;
     private long flushes;
+    private long entriesInFile;
+    private long entriesInFileMax = Long.MAX_VALUE;
 
     /** Also after a start, because the last file may end with an incomplete batch. */
     private boolean beginsNewFile;
@@ -208,6 +210,7 @@ public final class Journal implements Closeable {
             throw e;
         }
         beginsNewFile = false;
+        entriesInFile = 0;
         groups.values().forEach(log -> log.writeVote(batch));
     }
 
@@ -217,6 +220,7 @@ public final class Journal implements Closeable {
     }
 
     EntryIndex.Place placeInBatch(int position, int length) {
+        entriesInFile++;
         JournalFile file = files.lastEntry().getValue();
         if (!file.isUsed()) {
             file.usedAt(settings.nowMs());
@@ -288,6 +292,11 @@ public final class Journal implements Closeable {
     /** Keeps no further data in memory beyond this size, even if the settings allow more. */
     public void holdAtMost(long bytes) {
         heldBytesMax = bytes;
+    }
+
+    /** Ends files of small entries early, so that {@link #indexBytes} stays near this size. An index is about two thirds full. */
+    public void limitIndex(long bytes) {
+        entriesInFileMax = Math.max(1, bytes * 2 / 3 / EntryIndex.BYTES_PER_ENTRY / settings.filesMax());
     }
 
     /** The heap for the terms and places of all entries. */
@@ -369,7 +378,10 @@ public final class Journal implements Closeable {
         long nowMs = settings.nowMs();
         spares.expire(nowMs);
         JournalFile last = files.lastEntry().getValue();
-        if (!beginsNewFile && (last.isOlder(settings.fileAgeMsMax(), nowMs) || prepare(last))) {
+        if (!beginsNewFile
+                && (last.isOlder(settings.fileAgeMsMax(), nowMs)
+                        || entriesInFile >= entriesInFileMax
+                        || prepare(last))) {
             endFile();
         }
         if (!old.shrink(nowMs)) {

@@ -97,6 +97,18 @@ class OldFilesTest {
         return found;
     }
 
+    @Test
+    void shouldDropSmallEntriesBeforeTheirIndexOutgrowsItsLimit() throws IOException {
+        journal.limitIndex(1_500);
+
+        for (int i = 0; i < 300; i++) {
+            writeWithCheckpoint(A, "x");
+        }
+        restart();
+
+        assertThat(journal.group(A).last() - journal.group(A).start()).isBetween(30L, 60L);
+    }
+
     // ---- age
 
     @Test
