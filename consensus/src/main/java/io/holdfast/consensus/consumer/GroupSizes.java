@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupSizes {
     private static final int GROUP_BYTES = 700;
     private static final int MEMBER_BYTES = 400;
-    private static final int PARTITION_BYTES = 170;
+    private static final int PARTITION_BYTES = 280;
     private static final int TEXT_BYTES = 50;
 
     /** Metadata of an offset can have this length even if the memory is full, so that running consumers can commit. */

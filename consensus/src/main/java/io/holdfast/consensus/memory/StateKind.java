@@ -2,8 +2,8 @@ package io.holdfast.consensus.memory;
 
 /** The kinds of state that clients can make a node keep in its heap. */
 public enum StateKind {
-    /** Topics with their partitions and replicas, and declarations. */
-    METADATA("topics, exchanges, queues or bindings"),
+    /** Topics with their partitions and replicas, the settings of queue groups, and declarations. */
+    METADATA("topics, queue groups, exchanges, queues or bindings"),
     PRODUCERS("producers"),
     QUEUE_GROUPS("queue groups"),
     CONSUMER_GROUPS("consumer groups"),

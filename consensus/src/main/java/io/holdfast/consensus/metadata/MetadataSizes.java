@@ -3,10 +3,12 @@ package io.holdfast.consensus.metadata;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.TopicRow;
 
-/** Estimates the heap that a node needs for topics, replicas and declarations. */
+/** Estimates the heap that a node needs for topics, replicas, queue groups and declarations. */
 public final class MetadataSizes {
     /** For an exchange, a queue or a binding, without its names and arguments. */
     public static final int DECLARATION_BYTES = 500;
+
+    public static final int QUEUE_GROUP_BYTES = 1_000;
 
     private static final int ARGUMENT_BYTES = 120;
     private static final int PARTITION_BYTES = 200;
@@ -16,7 +18,8 @@ public final class MetadataSizes {
 
     /** @param replicas of partitions on this node */
     public static long of(MetadataImage image, int replicas) {
-        long bytes = (long) replicas * REPLICA_BYTES;
+        long bytes =
+                (long) replicas * REPLICA_BYTES + (long) image.groups().all().size() * QUEUE_GROUP_BYTES;
         for (TopicRow topic : image.topics().values()) {
             bytes += topic.getSerializedSize() + (long) topic.getAssignmentsCount() * PARTITION_BYTES;
         }

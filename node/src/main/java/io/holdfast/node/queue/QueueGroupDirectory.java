@@ -3,7 +3,10 @@ package io.holdfast.node.queue;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.consensus.filter.HeaderFilter;
+import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.CreateGroupCommand;
 import io.holdfast.internal.v1.DeleteGroupCommand;
@@ -43,6 +46,7 @@ final class QueueGroupDirectory {
     private final MetadataClient metadata;
     private final AccessControl access;
     private final PushHosts pushHosts;
+    private final StateMemory memory;
     private final BiFunction<RequestContext, TopicRow, CompletableFuture<List<Long>>> ends;
 
     /** @param ends finds the end offset of each partition of a topic */
@@ -51,6 +55,7 @@ final class QueueGroupDirectory {
         this.metadata = node.metadata();
         this.access = node.access();
         this.pushHosts = node.config().pushHosts();
+        this.memory = node.memory().state();
         this.ends = ends;
     }
 
@@ -126,6 +131,9 @@ final class QueueGroupDirectory {
                     + GROUPS_PER_TOPIC_MAX + " groups");
         }
         checkReach(context, "CreateQueueGroup", topic, name, QueueConfig.getDefaultInstance(), config);
+        if (state.image().groups().get(topic, name) == null) {
+            memory.grow(StateKind.METADATA, MetadataSizes.QUEUE_GROUP_BYTES);
+        }
         CreateGroupCommand.Builder create =
                 CreateGroupCommand.newBuilder().setTopic(topic).setName(name).setConfig(GroupConfigs.complete(config));
         if (entry != null) {
