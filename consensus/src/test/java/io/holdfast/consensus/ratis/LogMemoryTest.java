@@ -70,6 +70,7 @@ class LogMemoryTest {
             index.limitTo(400 * LogLengths.BYTES_PER_ENTRY);
             trio.checkMemory();
             propose(trio, 100, 10);
+            awaitApplied(trio, 2);
             RaftTrio.await(() -> {
                 trio.checkMemory();
                 return index.used() <= index.bytesMax();

@@ -101,7 +101,10 @@ class OldFilesTest {
     void shouldDropSmallEntriesBeforeTheirIndexOutgrowsItsLimit() throws IOException {
         journal.limitIndex(1_500);
 
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 30; i++) {
+            for (int more = 0; more < 9; more++) {
+                journal.group(A).append(1, false, ByteBuffer.allocate(1));
+            }
             writeWithCheckpoint(A, "x");
         }
         restart();
