@@ -17,7 +17,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.peer.NodeChannels;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.node.server.NodeOperations;
@@ -96,11 +96,11 @@ final class NodeFoundation {
                 threads.senders,
                 config.copyBytesPerSecond(),
                 config.advertised().gateways());
-        RequestMemory requestMemory = new RequestMemory(config.limits().nodeBytesInFlightMax());
-        server = steps.started(
-                "api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, requestMemory));
-        gatewayPorts = new GatewayPorts(
-                config, tls == null ? null : tls.forGateways(), server.userConnections(), requestMemory);
+        InboundMemory inbound =
+                InboundMemory.of(memory, config.limits().nodeBytesInFlightMax(), Timer.of(threads.timer));
+        server = steps.started("api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, inbound));
+        gatewayPorts =
+                new GatewayPorts(config, tls == null ? null : tls.forGateways(), server.userConnections(), inbound);
         http = config.httpPort() == 0
                 ? null
                 : steps.started("http", new HttpServer(gatewayPorts, figures, registry, notReady, threads.requests));

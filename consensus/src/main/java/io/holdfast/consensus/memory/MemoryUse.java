@@ -7,10 +7,10 @@ public enum MemoryUse {
     /** Connections, and their channels, streams and consumers. */
     CONNECTIONS(MemoryKind.HEAP, 5, 40),
 
-    /** Requests, from their first byte until the answer. */
+    /** Complete requests, until the answer. */
     REQUESTS(MemoryKind.HEAP, 8, 40),
 
-    /** Messages that a client has sent in part, or in a transaction that is still open. */
+    /** Open transactions of AMQP and STOMP, and the headers of their incomplete messages. */
     UNCOMMITTED(MemoryKind.HEAP, 2, 40),
 
     /** Accepted messages on their way to the leader of their partition. */
@@ -57,6 +57,9 @@ public enum MemoryUse {
 
     /** Buffers from which sockets send records without a copy. */
     READ_BUFFERS(MemoryKind.DIRECT, 5, 20),
+
+    /** Requests that have arrived in part. */
+    UPLOADS(MemoryKind.DIRECT, 15, 40),
 
     /** Frames that wait for the sockets of NATS, MQTT, AMQP and STOMP. */
     SOCKETS(MemoryKind.DIRECT, 15, 40),

@@ -3,17 +3,22 @@ package io.holdfast.node.gateway;
 import com.google.common.net.InetAddresses;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.InboundMemory;
+import io.holdfast.node.request.MemoryOwner;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UploadMemory;
+import io.holdfast.node.request.UploadMemory.Upload;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.Outlet;
 import io.holdfast.node.server.SocketOutlet;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntConsumer;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +27,11 @@ public final class ClientSocket {
     private final Channel channel;
     private final SocketOutlet outlet;
     private final UserConnections.Connection counted;
-    private final RequestMemory memory;
+    private final InboundMemory memory;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile String address = "";
-    /** On the event loop. */
-    private RequestMemory.@Nullable Request held;
 
-    public ClientSocket(Channel channel, UserConnections users, RequestMemory memory) {
+    public ClientSocket(Channel channel, UserConnections users, InboundMemory memory) {
         this.channel = channel;
         this.outlet = new SocketOutlet(channel);
         channel.pipeline().addFirst(outlet);
@@ -87,28 +90,46 @@ public final class ClientSocket {
         return counted.lastUser();
     }
 
+    /** Whose memory the next request uses. */
+    public MemoryOwner owner() {
+        return MemoryOwner.of(lastUser(), channel.localAddress() instanceof InetSocketAddress own ? own.getPort() : 0);
+    }
+
+    RequestMemory requests() {
+        return memory.requests();
+    }
+
+    /** @param isUrgent whether the request must not wait: see {@link RequestMemory#SMALL_BYTES} */
+    CompletableFuture<RequestMemory.Request> reserve(long bytes, boolean isUrgent) {
+        return isUrgent
+                ? CompletableFuture.completedFuture(requests().count(owner(), bytes))
+                : requests().reserve(owner(), bytes);
+    }
+
     /**
-     * Takes memory for a part of the request that arrives, in a protocol that can refuse a request before its end. On the event loop.
+     * An upload that stalls causes an exception in the pipeline.
      *
-     * @throws Refusal OVERLOADED if other requests use the memory
+     * @param resume runs on the event loop when the upload may be read again
      */
-    public void takeMemory(int bytes) {
-        requestMemory().accept(bytes);
+    Upload openUpload(Runnable resume) {
+        return memory.uploads().open(this::owner, new UploadMemory.Source() {
+            @Override
+            public void resume() {
+                onLoop(resume);
+            }
+
+            @Override
+            public void abort(String why) {
+                onLoop(() -> channel.pipeline().fireExceptionCaught(new SocketTimeoutException(why)));
+            }
+        });
     }
 
-    /** Returns {@link #takeMemory} for other threads. It has no effect once the current request has ended. On the event loop. */
-    public IntConsumer requestMemory() {
-        if (held == null) {
-            held = memory.request(lastUser());
-        }
-        return held::take;
-    }
-
-    /** Gives back all that {@link #takeMemory} took. On the event loop. */
-    public void releaseMemory() {
-        if (held != null) {
-            held.end();
-            held = null;
+    private void onLoop(Runnable task) {
+        try {
+            channel.eventLoop().execute(task);
+        } catch (RejectedExecutionException e) {
+            // The port has closed, and with it the connection.
         }
     }
 }

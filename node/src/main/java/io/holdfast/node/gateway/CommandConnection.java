@@ -3,7 +3,6 @@ package io.holdfast.node.gateway;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.v1.ErrorReason;
@@ -16,6 +15,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,7 +34,11 @@ import org.slf4j.LoggerFactory;
 public final class CommandConnection {
     private static final Logger LOG = LoggerFactory.getLogger(CommandConnection.class);
     /** A smaller command waits for its rest in the buffer of the socket. */
-    public static final int LARGE_BYTES = 32 << 10;
+    private static final int LARGE_BYTES = 32 << 10;
+    /** The heap has a message as it has arrived, and again in its record or batch. */
+    private static final int MESSAGE_COPIES = 2;
+    /** The memory of a command besides its bytes. */
+    private static final int COMMAND_BYTES = 256;
     /** Then the event loop sends what these reads have caused, and serves other connections. */
     private static final int READS_IN_A_ROW = 2;
     /** How long a client has to read the last bytes. Closing a socket with unread input resets it, and the client could lose them. */
@@ -47,6 +51,7 @@ public final class CommandConnection {
     private final ConnectionLogin login;
     private final Executor executor;
     private final IncomingFrames frames;
+    private final PartialBodies bodies;
     private final OutgoingBytes output;
     private final ConsumerConnection consumers;
     private final Protocol protocol;
@@ -85,7 +90,6 @@ public final class CommandConnection {
             CommandGateway gateway,
             @Nullable WebSocketUse overWebSocket,
             Logins logins,
-            ArrivalMemory memory,
             Function<Runnable, Backlog> backlogs,
             SocketMemory sockets,
             ConsumerConnections consumers,
@@ -95,7 +99,8 @@ public final class CommandConnection {
         this.login = new ConnectionLogin(socket, logins);
         this.executor = executor;
         Events events = new Events();
-        this.frames = new IncomingFrames(channel, memory, events);
+        this.frames = new IncomingFrames(socket, events);
+        this.bodies = new PartialBodies(this, frames.upload());
         this.webSocket = overWebSocket == null
                 ? null
                 : new WebSocketFrames(overWebSocket, pong -> output().pong(pong), this::endInput);
@@ -188,6 +193,34 @@ public final class CommandConnection {
         ready.whenComplete((ok, failure) -> endPause(() -> {}));
     }
 
+    /**
+     * Counts the memory of a command that the node keeps until the future completes, even if the connection closes. While that memory is
+     * short, no further command is read.
+     */
+    public void holdUntil(CompletableFuture<?> done, long bytes) {
+        if (!done.isDone()) {
+            RequestMemory.Request held =
+                    socket.requests().count(socket.owner(), COMMAND_BYTES + MESSAGE_COPIES * bytes);
+            if (isMemoryShort()) {
+                pauseUntil(done);
+            }
+            done.whenComplete((ok, failure) -> held.end());
+        }
+    }
+
+    private boolean isMemoryShort() {
+        return socket.requests().isShortFor(socket.owner());
+    }
+
+    /** Begins a body of at most this size. */
+    public PartialBody newBody(int bytesMax) {
+        return bodies.begin(bytesMax);
+    }
+
+    CompletableFuture<RequestMemory.Request> reserve(long commandBytes) {
+        return socket.reserve(MESSAGE_COPIES * commandBytes, commandBytes <= RequestMemory.SMALL_BYTES);
+    }
+
     private void endPause(Runnable first) {
         execute(() -> {
             pauses--;
@@ -204,14 +237,14 @@ public final class CommandConnection {
     }
 
     private void closeIfInputIsHandled() {
-        if (hasInputEnded && pauses == 0) {
+        if (hasInputEnded && pauses == 0 && !frames.isWaiting()) {
             close();
         }
     }
 
-    /** Whether the node keeps the client waiting. Its silence then means nothing. */
-    public boolean isPaused() {
-        return pauses > 0;
+    /** Whether the node keeps the client waiting, or receives a large command, whose progress it checks itself. */
+    public boolean excusesSilence() {
+        return pauses > 0 || frames.isInRequest() || !bodies.isEmpty();
     }
 
     /** Runs a task on the event loop, unless the connection has closed by then. Any thread. */
@@ -245,6 +278,7 @@ public final class CommandConnection {
     public void close() {
         if (!isClosing) {
             isClosing = true;
+            bodies.discardAll();
             after(Duration.ofSeconds(LINGER_SECONDS), channel::close);
             output.finish().addListener(written -> endOutput());
             execute(frames::resume);
@@ -270,32 +304,57 @@ public final class CommandConnection {
 
         @Override
         public int frameBytes(ByteBuf head) {
+            boolean isCareful = isMemoryShort() && isKnown();
+            int size = readCommands(head, isCareful);
+            return size > (isCareful ? RequestMemory.SMALL_BYTES : LARGE_BYTES) ? size : 0;
+        }
+
+        private int readCommands(ByteBuf head, boolean onlySmall) {
             int before;
-            int size;
+            int size = 0;
             do {
                 before = head.readableBytes();
-                size = isClosing ? 0 : protocol.read(head);
+                if (!isClosing) {
+                    size = onlySmall ? readIfSmall(head) : protocol.read(head);
+                }
             } while (head.isReadable() && head.readableBytes() < before && !isPaused());
             if (isClosing) {
                 head.skipBytes(head.readableBytes());
                 return 0;
             }
-            return size > LARGE_BYTES ? size : 0;
+            return size;
+        }
+
+        /** Hides the end of a larger command, so that it waits for memory although it has arrived. */
+        private int readIfSmall(ByteBuf head) {
+            ByteBuf start = head.slice(head.readerIndex(), Math.min(head.readableBytes(), RequestMemory.SMALL_BYTES));
+            int size = protocol.read(start);
+            head.skipBytes(start.readerIndex());
+            boolean needsMore = size == 0 && start.readerIndex() == 0 && !isPaused() && !isClosing;
+            return needsMore ? protocol.read(head) : size;
         }
 
         @Override
         public void receive(ByteBuf command, RequestMemory.Request held) {
             try {
-                frameBytes(command);
+                readCommands(command, false);
             } finally {
                 command.release();
                 held.end();
+            }
+            if (hasInputEnded) {
+                execute(CommandConnection.this::closeIfInputIsHandled);
             }
         }
 
         @Override
         public boolean isPaused() {
             return !isClosing && (pauses > 0 || output.hasManyAnswers());
+        }
+
+        @Override
+        public boolean waitsForClient() {
+            return output.hasManyAnswers();
         }
 
         @Override
@@ -309,8 +368,8 @@ public final class CommandConnection {
         }
 
         @Override
-        public Principal sender() {
-            return socket.lastUser();
+        public CompletableFuture<RequestMemory.Request> reserve(int commandBytes) {
+            return CommandConnection.this.reserve(commandBytes);
         }
 
         @Override
@@ -330,12 +389,14 @@ public final class CommandConnection {
         @Override
         public void channelInactive(ChannelHandlerContext context) {
             output.discard();
+            bodies.discardAll();
             protocol.closed();
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            if (!(cause instanceof IOException)) { // clients often reset their connections
+            // Clients often reset their connections.
+            if (!(cause instanceof IOException) || cause instanceof SocketTimeoutException) {
                 LOG.info("closing the connection of {}: {}", channel.remoteAddress(), cause.toString());
             }
             LOG.debug("the connection of {} has failed", channel.remoteAddress(), cause);

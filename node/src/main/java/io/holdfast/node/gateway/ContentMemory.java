@@ -1,51 +1,85 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.request.MemoryOwner;
+import io.holdfast.node.request.OwnedBytes;
 import io.holdfast.v1.ErrorReason;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
- * Limits the memory for messages that the broker has not seen yet: those that have arrived in part, and those of open transactions. To wait
- * for memory would not help, because only further frames free it. Any thread.
+ * Limits the heap for what the broker has not seen yet: open transactions, and the headers of incomplete messages. To wait for memory would
+ * not help, because only further frames free it. Any thread.
  */
 public final class ContentMemory {
     private static final int CONNECTION_PART = 2;
+    /** A connection with less can also use what its owner must leave to others. */
+    private static final int SMALL_BYTES = 16 << 10;
 
-    private final long bytesMax;
-    private final AtomicLong used = new AtomicLong();
+    private final MemoryShare share;
+    /** Guarded by itself. */
+    private final OwnedBytes held;
 
-    public ContentMemory(long bytesMax) {
-        this.bytesMax = bytesMax;
+    public ContentMemory(MemoryShare share) {
+        this.share = share;
+        this.held = new OwnedBytes(share);
     }
 
     public long used() {
-        return used.get();
+        return share.used();
     }
 
-    public Share newShare() {
-        return new Share();
+    public Share newShare(Supplier<MemoryOwner> owners) {
+        return new Share(owners);
+    }
+
+    static Refusal exhausted() {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                "send fewer messages at once: the node has no memory for more that are incomplete or not committed");
     }
 
     /** What one connection has. On its event loop. */
     public final class Share {
+        private final Supplier<MemoryOwner> owners;
+        private MemoryOwner owner;
         private long taken;
 
-        /** @throws Refusal OVERLOADED if the connection or the node has too much */
+        private Share(Supplier<MemoryOwner> owners) {
+            this.owners = owners;
+            this.owner = owners.get();
+        }
+
+        /** @throws Refusal OVERLOADED if the connection, its owner or the node has too much */
         public void take(long bytes) {
-            taken += bytes;
-            if (used.addAndGet(bytes) > bytesMax || taken > bytesMax / CONNECTION_PART) {
-                release(bytes);
-                throw Refusal.of(
-                        ErrorReason.ERROR_REASON_OVERLOADED,
-                        "send fewer messages at once: the node has no memory for more that are incomplete or not committed");
+            if (taken == 0) {
+                owner = owners.get();
             }
+            synchronized (held) {
+                if (!fits(bytes)) {
+                    share.askForMore();
+                    throw exhausted();
+                }
+                held.add(owner, bytes);
+            }
+            taken += bytes;
+        }
+
+        private boolean fits(long bytes) {
+            long limit = held.capacity();
+            return taken + bytes <= share.bytesMax() / CONNECTION_PART
+                    && (held.used() == taken
+                            || held.fits(owner, bytes, limit)
+                            || (taken + bytes <= SMALL_BYTES && held.used() + bytes <= limit / 8 * 7));
         }
 
         /** At most what is left. */
         public void release(long bytes) {
             long released = Math.min(bytes, taken);
             taken -= released;
-            used.addAndGet(-released);
+            synchronized (held) {
+                held.add(owner, -released);
+            }
         }
 
         public void releaseAll() {

@@ -2,7 +2,6 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.WakeUps;
-import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.security.UserRates;
@@ -87,20 +86,15 @@ public final class GatewayConnection {
     public record Usage(int publishedBytes, boolean consumes, boolean outlivesConnection) {}
 
     /** Takes over the channel of the socket. */
-    GatewayConnection(
-            ClientSocket socket,
-            RequestGateway gateway,
-            Logins logins,
-            UserRates rates,
-            ArrivalMemory memory,
-            Executor executor) {
+    GatewayConnection(ClientSocket socket, RequestGateway gateway, Logins logins, UserRates rates, Executor executor) {
+
         this.socket = socket;
         this.channel = socket.channel();
         this.login = new ConnectionLogin(socket, logins);
         this.rates = rates;
         this.inOrder = new OrderedTasks(executor);
         Events events = new Events();
-        this.frames = new IncomingFrames(channel, memory, events);
+        this.frames = new IncomingFrames(socket, events);
         this.protocol = gateway.connected(this);
         channel.pipeline().addLast(frames, events);
     }
@@ -251,8 +245,13 @@ public final class GatewayConnection {
         }
 
         @Override
-        public Principal sender() {
-            return socket.lastUser();
+        public CompletableFuture<RequestMemory.Request> reserve(int requestBytes) {
+            return socket.reserve(requestBytes, isUrgent(requestBytes));
+        }
+
+        @Override
+        public boolean isUrgent(int requestBytes) {
+            return requestBytes <= RequestMemory.SMALL_BYTES && unanswered.isEmpty();
         }
 
         /** While a request waits for the limits of its user, others must not use up the memory for all gateways. */

@@ -1,10 +1,12 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.broker.BrokerSession;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.log.BatchWriter;
+import io.holdfast.node.request.LargeWork;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.router.Router;
@@ -17,10 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * the audit log. So a gateway only translates. Any thread.
  */
 public final class GatewayContext {
-    private static final int CONTENT_PART_OF_HEAP = 4;
-
-    private final ContentMemory contentMemory =
-            new ContentMemory(Runtime.getRuntime().maxMemory() / CONTENT_PART_OF_HEAP);
+    private final ContentMemory contentMemory;
     private final NodeContext node;
     private final GatewayOperations operations;
     private final Catalog catalog;
@@ -45,6 +44,7 @@ public final class GatewayContext {
             Sessions sessions,
             BatchWriter batches) {
         this.node = node;
+        this.contentMemory = new ContentMemory(node.memory().share(MemoryUse.UNCOMMITTED));
         this.operations = operations;
         this.catalog = new Catalog(node);
         this.partitions = new LedPartitions(node, operations);
@@ -129,6 +129,16 @@ public final class GatewayContext {
     /** One for all gateways of the node. */
     public ContentMemory contentMemory() {
         return contentMemory;
+    }
+
+    /** Converts one large request or response at a time. */
+    public LargeWork newConversions() {
+        return new LargeWork(
+                config().limits().readBytesMax(),
+                1,
+                config().limits().nodeBytesInFlightMax(),
+                node.memory().share(MemoryUse.REQUESTS),
+                executor());
     }
 
     /** Registers the metrics of a gateway. Once for each name. */

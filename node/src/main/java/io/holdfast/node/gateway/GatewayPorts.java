@@ -2,7 +2,7 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param users counts their connections
  * @param memory for the requests of all connections
  */
-public record GatewayPorts(NodeConfig config, @Nullable SslContext tls, UserConnections users, RequestMemory memory) {
+public record GatewayPorts(NodeConfig config, @Nullable SslContext tls, UserConnections users, InboundMemory memory) {
     /**
      * Starts to listen.
      *

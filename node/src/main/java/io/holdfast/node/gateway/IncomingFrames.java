@@ -1,7 +1,7 @@
 package io.holdfast.node.gateway;
 
-import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UploadMemory.Upload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -10,45 +10,41 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.TooLongFrameException;
-import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits what a client sends into requests, and decides when the socket is read. A request is read once the connection wants another one and
- * there is memory for all of it. It must then arrive in time, since others may wait for that memory. A client that has not proved who it is
- * may only send small requests. On the event loop.
+ * Splits what a client sends into requests, and decides when the socket is read. A request is read once the connection wants another one, as
+ * far as there is memory for uploads. When it is complete, it waits for the memory of requests. A client that has not proved who it is may
+ * only send small requests. On the event loop.
  */
 final class IncomingFrames extends ChannelInboundHandlerAdapter {
     /** The size of a request must be known after so many bytes, which use no memory of requests. */
     private static final int HEAD_BYTES_MAX = 64 << 10;
 
     private static final int UNKNOWN_BYTES_MAX = 64 << 10;
-    private static final int ARRIVAL_SECONDS = 30;
-    /** A request gets another second for each so many bytes. */
-    private static final int ARRIVAL_BYTES_PER_SECOND = 512 << 10;
 
     private final Channel channel;
-    private final ArrivalMemory memory;
+    private final Upload upload;
     private final Receiver receiver;
     /** What the socket has delivered, and no request has taken yet. */
     private final Deque<ByteBuf> received = new ArrayDeque<>();
 
     private int receivedBytes;
+    /** Not yet reported to the upload. */
+    private long arrivedBytes;
     /** Of the request that arrives; 0 if not known yet. */
     private int length;
 
     private @Nullable CompletableFuture<RequestMemory.Request> reserved;
-    private @Nullable ByteBuf bytes;
+    private @Nullable UploadBuffer bytes;
     /** The free part of {@link #bytes}, while the socket is read into it. */
     private @Nullable ByteBuf rest;
 
-    private @Nullable Future<?> timeout;
     private boolean hasEnded;
 
     /** Gets the requests. */
@@ -59,8 +55,13 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
         /** Whether the client has proved who it is, as far as the cluster requires it. */
         boolean isKnown();
 
-        /** Whose memory the next request uses. */
-        Principal sender();
+        /** Asks for the memory of a complete request. */
+        CompletableFuture<RequestMemory.Request> reserve(int requestBytes);
+
+        /** Whether {@link #reserve} would succeed at once for a request that is waiting. */
+        default boolean isUrgent(int requestBytes) {
+            return false;
+        }
 
         /** Whether to read another request. The receiver calls {@link IncomingFrames#resume} when the answer may have changed. */
         boolean wantsMore();
@@ -70,14 +71,34 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             return false;
         }
 
+        /** Whether it wants no more because the client does not read. Its uploads then count as stalled. */
+        default boolean waitsForClient() {
+            return false;
+        }
+
         /** Takes a request. The receiver releases the bytes, and ends the memory. */
         void receive(ByteBuf request, RequestMemory.Request memory);
     }
 
-    IncomingFrames(Channel channel, ArrivalMemory memory, Receiver receiver) {
-        this.channel = channel;
-        this.memory = memory;
+    IncomingFrames(ClientSocket socket, Receiver receiver) {
+        this.channel = socket.channel();
         this.receiver = receiver;
+        this.upload = socket.openUpload(this::resume);
+    }
+
+    /** For all incomplete requests of the connection. */
+    Upload upload() {
+        return upload;
+    }
+
+    /** Whether a request has begun that the receiver has not got yet. */
+    boolean isInRequest() {
+        return length > 0;
+    }
+
+    /** Whether a complete request waits for memory. */
+    boolean isWaiting() {
+        return reserved != null;
     }
 
     /** Lets the socket read the rest of a request into the request's buffer, unless TLS must decrypt it first. */
@@ -90,8 +111,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             public ByteBuf allocate(ByteBufAllocator allocator) {
                 rest = bytes == null || channel.pipeline().get(ByteToMessageDecoder.class) != null
                         ? null
-                        : bytes.retainedSlice(bytes.writerIndex(), bytes.writableBytes())
-                                .clear();
+                        : bytes.rest();
                 return rest == null ? super.allocate(allocator) : rest;
             }
         });
@@ -105,8 +125,9 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             more.release();
             return;
         }
+        arrivedBytes += more.readableBytes();
         if (more == rest && bytes != null) {
-            bytes.writerIndex(bytes.writerIndex() + more.readableBytes());
+            bytes.advance(more.readableBytes());
             rest = null;
             more.release();
         } else {
@@ -119,13 +140,23 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
     /** Passes on the requests that are complete, and reads the socket if it can go on. */
     void resume() {
         try {
-            while (!hasEnded && readLength() && reserve() && fill()) {
-                // the next request
+            while (!hasEnded && readLength() && collect() && reserve()) {
+                pass();
             }
-            channel.config().setAutoRead(!hasEnded && (bytes != null || (length == 0 && receiver.wantsMore())));
+            channel.config().setAutoRead(!hasEnded && mayRead());
         } catch (RuntimeException | OutOfMemoryError e) { // direct memory has a limit of its own
             fail(e);
         }
+    }
+
+    private boolean mayRead() {
+        if (reserved != null || (bytes == null && !receiver.wantsMore())) {
+            upload.pause(reserved == null && receiver.waitsForClient());
+            return false;
+        }
+        long arrived = arrivedBytes;
+        arrivedBytes = 0;
+        return upload.mayRead(arrived);
     }
 
     private boolean readLength() {
@@ -165,38 +196,54 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
         return claimed;
     }
 
-    /** A request that has arrived does not wait for the receiver: a producer that wants no answers may close its connection right after it. */
+    /**
+     * Returns whether the request is complete. One that has arrived does not wait for the receiver: a producer that wants no answers may close
+     * its connection right after it.
+     */
+    private boolean collect() {
+        if (bytes == null) {
+            if (receivedBytes >= length || !receiver.wantsMore()) {
+                return receivedBytes >= length;
+            }
+            bytes = new UploadBuffer(upload, channel.alloc(), length);
+            if (upload.mayAllocateAhead(length)) {
+                bytes.allocateAll();
+            }
+        }
+        move(length - bytes.size(), bytes::add);
+        return bytes.size() == length;
+    }
+
     private boolean reserve() {
-        if (reserved == null && (receivedBytes >= length || receiver.wantsMore())) {
-            reserved = memory.reserve(receiver.sender(), length);
+        if (reserved == null || (receiver.isUrgent(length) && reserved.cancel(false))) {
+            reserved = receiver.reserve(length);
             if (!reserved.isDone()) {
                 reserved.thenRunAsync(this::resume, channel.eventLoop());
             }
         }
-        return reserved != null && reserved.isDone();
+        return reserved.isDone();
     }
 
-    /** Returns whether the request is complete. */
-    private boolean fill() {
-        ByteBuf request = bytes == null ? channel.alloc().directBuffer(length, length) : bytes;
-        bytes = request;
-        while (request.isWritable() && receivedBytes > 0) {
+    private void pass() {
+        ByteBuf request = bytes == null ? channel.alloc().directBuffer(length, length) : bytes.toBuffer();
+        move(request.writableBytes(), request::writeBytes);
+        RequestMemory.Request held = Objects.requireNonNull(reserved).join();
+        forgetRequest();
+        receiver.receive(request, held);
+    }
+
+    /** Lets the target read the received bytes, up to a number. */
+    private void move(int bytesMax, ObjIntConsumer<ByteBuf> target) {
+        for (int left = Math.min(bytesMax, receivedBytes); left > 0; ) {
             ByteBuf from = next();
-            int count = Math.min(from.readableBytes(), request.writableBytes());
-            request.writeBytes(from, count);
+            int count = Math.min(from.readableBytes(), left);
+            target.accept(from, count);
             receivedBytes -= count;
+            left -= count;
         }
         if (receivedBytes == 0) {
             releaseReceived();
         }
-        if (request.isWritable()) {
-            limitArrival();
-            return false;
-        }
-        RequestMemory.Request held = Objects.requireNonNull(reserved).join();
-        forgetRequest();
-        receiver.receive(request, held);
-        return true;
     }
 
     /** The first buffer that has bytes left. There must be one. */
@@ -207,20 +254,10 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
         return received.element();
     }
 
-    private void limitArrival() {
-        if (timeout == null) {
-            int seconds = ARRIVAL_SECONDS + length / ARRIVAL_BYTES_PER_SECOND;
-            String late = "a request of " + length + " bytes did not arrive within " + seconds + " s";
-            timeout = channel.eventLoop()
-                    .schedule(() -> fail(new SocketTimeoutException(late)), seconds, TimeUnit.SECONDS);
-        }
-    }
-
     private void forgetRequest() {
-        if (timeout != null) {
-            timeout.cancel(false);
+        if (bytes != null) {
+            bytes.release();
         }
-        timeout = null;
         reserved = null;
         bytes = null;
         length = 0;
@@ -241,9 +278,6 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
         hasEnded = true;
         if (reserved != null && !reserved.cancel(false)) {
             reserved.join().end();
-        }
-        if (bytes != null) {
-            bytes.release();
         }
         forgetRequest();
         releaseReceived();

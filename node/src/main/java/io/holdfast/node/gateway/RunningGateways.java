@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway;
 
-import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.security.UserRates;
 import java.io.Closeable;
@@ -16,7 +15,6 @@ public final class RunningGateways implements Closeable {
     private final Logins logins;
     private final UserRates rates;
     private final GatewayPorts ports;
-    private final ArrivalMemory arrivals;
     private final SocketMemory sockets;
     private final ConsumerConnections consumers;
     private final List<Gateway> gateways = new ArrayList<>();
@@ -35,7 +33,6 @@ public final class RunningGateways implements Closeable {
         this.logins = logins;
         this.rates = rates;
         this.ports = ports;
-        this.arrivals = new ArrivalMemory(ports.memory(), Timer.of(context.timer()));
     }
 
     /** Starts a gateway and opens its port, unless the port is off. */
@@ -51,7 +48,7 @@ public final class RunningGateways implements Closeable {
 
     private void serve(Gateway gateway, ClientSocket socket) {
         if (gateway instanceof RequestGateway requests) {
-            new GatewayConnection(socket, requests, logins, rates, arrivals, context.executor());
+            new GatewayConnection(socket, requests, logins, rates, context.executor());
         } else {
             connect((CommandGateway) gateway, socket, null);
         }
@@ -63,7 +60,6 @@ public final class RunningGateways implements Closeable {
                 gateway,
                 webSocket,
                 logins,
-                arrivals,
                 context.subjects()::openBacklog,
                 sockets,
                 consumers,

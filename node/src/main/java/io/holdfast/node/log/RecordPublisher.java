@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
@@ -66,6 +67,7 @@ final class RecordPublisher {
                 appends.limits().batchBytesMax(),
                 LARGE_AT_ONCE,
                 appends.limits().nodeBytesInFlightMax(),
+                node.memory().share(MemoryUse.REQUESTS),
                 node.executor());
     }
 

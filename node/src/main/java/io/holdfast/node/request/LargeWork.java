@@ -1,6 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LargeWork {
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+    private static final int COPIES = 2;
 
     private final int smallBytesMax;
     private final long waitingBytesMax;
+    private final MemoryShare share;
     private final Executor executor;
 
     /** Guarded by this object, like the following fields. */
@@ -29,8 +32,12 @@ public final class LargeWork {
 
     private record Waiting(long bytes, CompletableFuture<Void> turn) {}
 
-    /** @param executor starts the large steps */
-    public LargeWork(int smallBytesMax, int atOnce, long waitingBytesMax, Executor executor) {
+    /**
+     * @param share counts the copies that the running steps make
+     * @param executor starts the large steps
+     */
+    public LargeWork(int smallBytesMax, int atOnce, long waitingBytesMax, MemoryShare share, Executor executor) {
+        this.share = share;
         this.smallBytesMax = smallBytesMax;
         this.freeTurns = atOnce;
         this.waitingBytesMax = waitingBytesMax;
@@ -53,8 +60,10 @@ public final class LargeWork {
                     "try again in a moment: the node handles too many large messages",
                     RETRY_AFTER));
         }
-        CompletableFuture<T> result = turn.thenComposeAsync(ok -> step.get(), executor);
+        CompletableFuture<T> result =
+                turn.thenRun(() -> share.take(COPIES * bytes)).thenComposeAsync(ok -> step.get(), executor);
         result.whenComplete((ok, failure) -> {
+            share.release(COPIES * bytes);
             Waiting next = leave();
             if (next != null) {
                 next.turn.complete(null);

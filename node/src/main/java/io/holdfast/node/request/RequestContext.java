@@ -80,6 +80,11 @@ public record RequestContext(
                 acceptsAnyReplica);
     }
 
+    /** The same context with the default deadline from now on, for a request that may have taken long to arrive. */
+    public RequestContext afterUpload() {
+        return withDeadline(DEADLINE_DEFAULT);
+    }
+
     /** The same context for the further steps of a request that is in the audit log, so that they add no second line. */
     public RequestContext auditedFor(List<Need> needs) {
         return new RequestContext(

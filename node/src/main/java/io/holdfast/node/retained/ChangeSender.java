@@ -2,6 +2,7 @@ package io.holdfast.node.retained;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.RetainChange;
 import io.holdfast.internal.v1.RetainResult;
 import io.holdfast.node.request.Errors;
@@ -33,6 +34,7 @@ final class ChangeSender {
     private final Timer timer;
     private final int batchBytesMax;
     private final long bytesMax;
+    private final MemoryShare share;
 
     /** Guarded by this object, like all that follows. The batch in flight is not in it. */
     private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -56,12 +58,14 @@ final class ChangeSender {
             Executor executor,
             Timer timer,
             int batchBytesMax,
-            long bytesMax) {
+            long bytesMax,
+            MemoryShare share) {
         this.shard = shard;
         this.executor = executor;
         this.timer = timer;
         this.batchBytesMax = batchBytesMax;
         this.bytesMax = bytesMax;
+        this.share = share;
     }
 
     /** Fails with a refusal. */
@@ -75,6 +79,7 @@ final class ChangeSender {
                         RETRY_AFTER));
             }
             bytes += one.bytes();
+            share.take(one.bytes());
             waiting.add(one);
             if (isSending) {
                 return one.result;
@@ -150,6 +155,8 @@ final class ChangeSender {
     }
 
     private synchronized void release(List<Waiting> ended) {
-        ended.forEach(one -> bytes -= one.bytes());
+        long released = ended.stream().mapToLong(Waiting::bytes).sum();
+        bytes -= released;
+        share.release(released);
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.retained;
 import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.ReadRetainedRequest;
 import io.holdfast.internal.v1.RetainChange;
@@ -63,7 +64,8 @@ public final class RetainedMessages {
                 node.executor(),
                 Timer.of(node.timer(), node.executor()),
                 Math.min(BATCH_BYTES_MAX, limits.batchBytesMax()),
-                limits.nodeBytesInFlightMax() / 2);
+                limits.nodeBytesInFlightMax() / 2,
+                node.memory().share(MemoryUse.WRITES));
         node.api().addInternal(shard.service(undelivered));
         node.api().add(new RetainedOperations(node, shard, this).service());
     }

@@ -1,6 +1,7 @@
 package io.holdfast.node.router;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -12,18 +13,20 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Stores the messages of all sessions of this node in their homes, and bounds the memory of those that wait. Any thread. */
 final class HomeWriter {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+    /** Such a message is not refused for the memory that other shares have borrowed. Its sender pauses instead. */
+    private static final int SMALL_BYTES = 64 << 10;
 
     final TopicWriter.Resources resources;
 
     private final Map<Long, TopicWriter> writers = new ConcurrentHashMap<>();
-    private final long bytesMax;
+    private final MemoryShare share;
     private final AtomicLong bytes = new AtomicLong();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean isDraining;
 
-    HomeWriter(TopicWriter.Resources resources) {
+    HomeWriter(TopicWriter.Resources resources, MemoryShare share) {
         this.resources = resources;
-        this.bytesMax = resources.limits().nodeBytesInFlightMax();
+        this.share = share.limitTo(resources.limits().nodeBytesInFlightMax());
     }
 
     /**
@@ -34,11 +37,15 @@ final class HomeWriter {
     void reserve(int messageBytes) {
         // Counted first, so that a drain either sees the message or refuses it.
         long before = bytes.getAndAdd(messageBytes);
+        boolean hasRoom =
+                messageBytes <= SMALL_BYTES ? before < share.bytesMax() : before == 0 || share.available() > 0;
+        share.take(messageBytes);
         if (isDraining) {
             release(messageBytes);
             throw Router.stopping();
         }
-        if (before >= bytesMax) {
+        if (!hasRoom) {
+            share.askForMore();
             release(messageBytes);
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED,
@@ -56,6 +63,7 @@ final class HomeWriter {
     }
 
     void release(int messageBytes) {
+        share.release(messageBytes);
         if (bytes.addAndGet(-messageBytes) == 0 && isDraining) {
             drained.complete(null);
         }
@@ -63,7 +71,7 @@ final class HomeWriter {
 
     /** Whether sessions should wait for their messages. The rest of the memory is for those that they send before they notice. */
     boolean isCrowded() {
-        return bytes.get() > bytesMax / 4;
+        return bytes.get() > share.available() / 3;
     }
 
     long bytes() {

@@ -3,6 +3,7 @@ package io.holdfast.node.router;
 import com.codahale.metrics.Gauge;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveBus;
@@ -79,12 +80,14 @@ public final class Router implements AutoCloseable {
         this.rates = rates;
         this.timer = timer;
         metrics = new RouterMetrics(node.metrics().registry());
-        writer = new HomeWriter(new TopicWriter.Resources(
-                id -> state.image().topic(id),
-                new BatchSender(log, timer),
-                node.config().limits(),
-                node.executor(),
-                timer));
+        writer = new HomeWriter(
+                new TopicWriter.Resources(
+                        id -> state.image().topic(id),
+                        new BatchSender(log, timer),
+                        node.config().limits(),
+                        node.executor(),
+                        timer),
+                node.memory().share(MemoryUse.WRITES));
         node.metrics().registry().register("holdfast.router.unstored.bytes", (Gauge<Long>) writer::bytes);
         recentMetadata = new RecentMetadata(lease, timer::nanoTime);
         fallback = new FallbackTopic(node, recentMetadata);

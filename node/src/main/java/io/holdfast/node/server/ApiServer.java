@@ -11,7 +11,7 @@ import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Authenticator;
 import io.holdfast.node.request.Dialect;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.tls.NodeTls;
 import io.netty.channel.Channel;
@@ -55,7 +55,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
      * @param memory for the requests of clients
      */
     public ApiServer(
-            NodeConfig config, Executor executor, ApiService hello, @Nullable NodeTls tls, RequestMemory memory)
+            NodeConfig config, Executor executor, ApiService hello, @Nullable NodeTls tls, InboundMemory memory)
             throws IOException {
         clientCalls = new GrpcCalls(false, executor);
         nodeCalls = new GrpcCalls(true, executor);

@@ -11,50 +11,62 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.InboundMemory;
+import io.holdfast.node.request.MemoryOwner;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UploadMemory;
+import io.holdfast.node.request.UploadMemory.Upload;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what a gRPC call uses of the {@link RequestMemory}, and refuses the call when there is no more. gRPC reports the bytes of a message
+ * Counts what a gRPC call uses of the {@link InboundMemory}, and refuses the call when there is no more. gRPC reports the bytes of a message
  * as they arrive, so a call is refused before its message is complete, or when a compressed message turns out to be too large. A call with
  * one request uses its memory until it ends. A stream gives the memory of a message back when its operation has taken the message:
  * operations limit what they keep.
  *
  * <p>Any thread: bytes arrive on the threads of connections, and the operation runs on others.
  */
-final class CallMemory extends ServerStreamTracer {
+final class CallMemory extends ServerStreamTracer implements UploadMemory.Source {
     private static final Context.Key<CallMemory> KEY = Context.key("memory");
 
     private static final Metadata.Key<String> ENCODING =
             Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
     private static final String NOT_COMPRESSED = "identity";
 
-    private final RequestMemory memory;
+    private final InboundMemory memory;
+    private final int port;
+    private final Executor executor;
     private final boolean isCompressed;
-    /** Sizes of the messages that have arrived, and that the operation has not taken yet. */
-    private final Deque<Long> arrived = new ArrayDeque<>();
-    /** Bytes of the next of these messages after decompression. */
-    private long decompressed;
+    private volatile MemoryOwner owner;
+    private volatile @Nullable LimitedCall<?, ?> call;
 
-    private RequestMemory.Request request;
-    private @Nullable LimitedCall<?, ?> call;
+    /** The messages that have arrived, and that the operation has not taken yet. Guarded by this object, like all that follows. */
+    private final Deque<RequestMemory.Request> arrived = new ArrayDeque<>(2);
+    /** Null while the incomplete message is small. */
+    private @Nullable Upload upload;
 
-    private CallMemory(RequestMemory memory, Metadata headers) {
+    private long incompleteBytes;
+    private boolean isClosed;
+
+    private CallMemory(InboundMemory memory, int port, Executor executor, Metadata headers) {
         this.memory = memory;
+        this.port = port;
+        this.executor = executor;
         String encoding = headers.get(ENCODING);
         isCompressed = encoding != null && !encoding.equals(NOT_COMPRESSED);
-        request = memory.request(Principal.ANONYMOUS);
+        owner = MemoryOwner.of(Principal.ANONYMOUS, port);
     }
 
     /** Limits all calls of a server. */
-    static void limit(ServerBuilder<?> server, RequestMemory memory) {
+    static void limit(ServerBuilder<?> server, InboundMemory memory, int port, Executor executor) {
         server.addStreamTracerFactory(new Factory() {
             @Override
             public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                return new CallMemory(memory, headers);
+                return new CallMemory(memory, port, executor, headers);
             }
         });
         server.intercept(new ServerInterceptor() {
@@ -73,7 +85,7 @@ final class CallMemory extends ServerStreamTracer {
     static void belongsTo(Principal user) {
         CallMemory current = KEY.get();
         if (current != null) {
-            current.request = current.memory.request(user);
+            current.owner = MemoryOwner.of(user, current.port);
         }
     }
 
@@ -91,46 +103,91 @@ final class CallMemory extends ServerStreamTracer {
 
     @Override
     public void inboundWireSize(long bytes) {
-        take(bytes);
+        count(() -> {
+            incompleteBytes += bytes;
+            if (upload != null) {
+                upload.add(bytes);
+            } else if (incompleteBytes > RequestMemory.SMALL_BYTES) {
+                upload = memory.uploads().open(() -> owner, this);
+                upload.begin(0);
+                upload.add(incompleteBytes);
+            }
+            if (upload != null && !upload.tryRead(bytes)) {
+                endUpload();
+                throw RequestMemory.overloaded("the node receives too many requests");
+            }
+        });
     }
 
     @Override
-    public synchronized void inboundMessageRead(int number, long bytes, long decompressedBytes) {
-        arrived.add(bytes);
+    public void inboundMessageRead(int number, long bytes, long decompressedBytes) {
+        count(() -> {
+            endUpload();
+            arrived.add(memory.requests().take(owner, bytes));
+        });
     }
 
     /** Called while a message is decompressed, which happens shortly before the operation takes it. */
     @Override
     public void inboundUncompressedSize(long bytes) {
         if (isCompressed) {
-            synchronized (this) {
-                decompressed += bytes;
-            }
-            take(bytes);
+            count(() -> {
+                if (!arrived.isEmpty()) {
+                    arrived.element().grow(bytes);
+                }
+            });
         }
     }
 
-    private void take(long bytes) {
-        LimitedCall<?, ?> user = call;
-        if (user != null) {
-            try {
-                request.take(bytes);
-            } catch (Refusal refusal) {
-                user.refuse(refusal);
+    /** Runs the step with the lock, and refuses the call without it. */
+    private void count(Runnable step) {
+        try {
+            synchronized (this) {
+                if (!isClosed) {
+                    step.run();
+                }
             }
+        } catch (Refusal refusal) {
+            refuse(refusal);
         }
+    }
+
+    private void refuse(Refusal refusal) {
+        LimitedCall<?, ?> refused = call;
+        if (refused != null) {
+            refused.refuse(refusal);
+        }
+    }
+
+    private void endUpload() {
+        if (upload != null) {
+            upload.end(0, incompleteBytes);
+            upload = null;
+        }
+        incompleteBytes = 0;
+    }
+
+    /** A call never waits for memory. */
+    @Override
+    public void resume() {}
+
+    @Override
+    public void abort(String why) {
+        executor.execute(() -> refuse(RequestMemory.overloaded(why)));
     }
 
     /** The operation of a stream has taken a message. */
     private synchronized void taken() {
-        Long bytes = arrived.poll();
-        request.release(decompressed + (bytes == null ? 0 : bytes));
-        decompressed = 0;
+        if (!arrived.isEmpty()) {
+            arrived.remove().end();
+        }
     }
 
     @Override
-    public void streamClosed(Status status) {
-        request.end();
+    public synchronized void streamClosed(Status status) {
+        isClosed = true;
+        endUpload();
+        arrived.forEach(RequestMemory.Request::end);
     }
 
     /** A call that can be refused at any time. After that, its operation gets no more messages, and cannot send any. */

@@ -91,10 +91,11 @@ final class GrpcCalls {
             if (context == null) {
                 return new Closed<>();
             }
+            boolean hasDeadline = Context.current().getDeadline() != null;
             ServerCallHandler<Q, R> handler = ServerCalls.asyncUnaryCall((request, to) -> {
                 ((ServerCallStreamObserver<R>) to)
                         .setOnCancelHandler(() -> context.cancelled().complete(null));
-                answer(to, isRead, dialect, response(one, context, request));
+                answer(to, isRead, dialect, response(one, hasDeadline ? context : context.afterUpload(), request));
             });
             return new OutsideContext<>(handler.startCall(call, headers));
         });

@@ -11,7 +11,7 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.InboundMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
@@ -56,7 +56,7 @@ final class GrpcPort implements Closeable {
             Executor executor,
             List<BindableService> always,
             @Nullable ConnectionFilter filter,
-            @Nullable RequestMemory memory)
+            @Nullable InboundMemory memory)
             throws IOException {
         int connectionsMax = config.limits().connectionsMax();
         int requestBytesMax =
@@ -85,7 +85,7 @@ final class GrpcPort implements Closeable {
             builder.addTransportFilter(filter);
         }
         if (memory != null) {
-            CallMemory.limit(builder, memory);
+            CallMemory.limit(builder, memory, port, executor);
         }
         server = builder.build();
         try {

@@ -1,7 +1,6 @@
 package io.holdfast.node.gateway;
 
 import com.codahale.metrics.MetricRegistry;
-import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.ConfigSource;
@@ -11,7 +10,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.TestInbound;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.TestResponses;
 import io.holdfast.node.router.LiveRouter;
@@ -30,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 /** What gateways see of a node that has no users and no topics. Its connections are embedded channels, and its tasks run at once. */
 public final class EmbeddedGateways {
     public final UserConnections users = new UserConnections();
-    public final RequestMemory memory = new RequestMemory(1 << 20);
+    public final TestInbound inbound = TestInbound.ample();
     public final GatewayContext context;
 
     private final EmbeddedChannel clock = new EmbeddedChannel();
@@ -108,7 +107,7 @@ public final class EmbeddedGateways {
 
     /** A socket that shares no limit with others. */
     public static ClientSocket socket() {
-        return new ClientSocket(new EmbeddedChannel(), new UserConnections(), new RequestMemory(1 << 20));
+        return new ClientSocket(new EmbeddedChannel(), new UserConnections(), TestInbound.ample().memory);
     }
 
     public GatewayConnection connect(EmbeddedChannel channel, RequestGateway gateway) {
@@ -117,12 +116,8 @@ public final class EmbeddedGateways {
 
     public GatewayConnection connect(EmbeddedChannel channel, RequestGateway gateway, Executor pool) {
         GatewayConnection connection = new GatewayConnection(
-                new ClientSocket(channel, users, memory),
-                gateway,
-                logins,
-                guard.rates(),
-                new ArrivalMemory(memory, Timer.of(timer)),
-                pool);
+                new ClientSocket(channel, users, inbound.memory), gateway, logins, guard.rates(), pool);
+
         channel.pipeline().fireChannelActive();
         return connection;
     }
@@ -135,11 +130,10 @@ public final class EmbeddedGateways {
     public CommandConnection connectCommands(
             EmbeddedChannel channel, CommandGateway gateway, WebSocketUse overWebSocket) {
         CommandConnection connection = new CommandConnection(
-                new ClientSocket(channel, users, memory),
+                new ClientSocket(channel, users, inbound.memory),
                 gateway,
                 overWebSocket,
                 logins,
-                new ArrivalMemory(memory, Timer.of(timer)),
                 router::openBacklog,
                 new SocketMemory(MemoryShare.of(512 << 20), System::nanoTime),
                 new ConsumerConnections(TestResponses.ample(), MemoryShare.of(64 << 20)),

@@ -80,7 +80,18 @@ class GatewayConnectionTest implements GatewayConnection.Protocol {
         answer(0);
 
         assertThat(responses()).containsExactly("first", "second");
-        assertThat(node.memory.used()).isZero();
+        assertThat(node.inbound.used()).isZero();
+    }
+
+    @Test
+    void shouldPassOneSmallRequestAtATimeWithoutMemory() {
+        node.inbound.exhaustRequests();
+
+        send("heartbeat\nsecond\n");
+        assertThat(lines).containsExactly("heartbeat");
+
+        answer(0);
+        assertThat(lines).containsExactly("heartbeat", "second");
     }
 
     @Test
@@ -128,7 +139,7 @@ class GatewayConnectionTest implements GatewayConnection.Protocol {
 
         assertThat(channel.isOpen()).isFalse();
         assertThat(lines).containsExactly("request", "closed");
-        assertThat(node.memory.used()).isZero();
+        assertThat(node.inbound.used()).isZero();
     }
 
     @Test

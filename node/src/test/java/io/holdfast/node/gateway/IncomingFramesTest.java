@@ -1,45 +1,75 @@
 package io.holdfast.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.node.request.MemoryOwner;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.TestInbound;
+import io.holdfast.node.request.UserConnections;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class IncomingFramesTest {
     private static final int MEMORY = 1600;
-    /** Two of these do not fit the memory for large requests. */
-    private static final int LARGE = 2000;
+    /** One owner cannot have two of these. */
+    private static final int LARGE = 800;
 
-    private final RequestMemory shared = new RequestMemory(MEMORY);
-    private final List<Runnable> timed = new ArrayList<>();
-    private final ArrivalMemory memory = new ArrivalMemory(shared, (task, nanos) -> timed.add(task));
+    private static final int UPLOADS = 16 << 20;
+    private static final int PICTURE = 1 << 20;
+    private static final int PIECE = 16 << 10;
+
+    private final TestInbound inbound = new TestInbound(UPLOADS, MEMORY);
+    private final RequestMemory shared = inbound.memory.requests();
     private final List<Client> clients = new ArrayList<>();
 
     private final class Client implements IncomingFrames.Receiver {
         final EmbeddedChannel channel = new EmbeddedChannel();
-        final IncomingFrames frames = new IncomingFrames(channel, memory, this);
+        final IncomingFrames frames =
+                new IncomingFrames(new ClientSocket(channel, new UserConnections(), inbound.memory), this);
         final List<byte[]> requests = new ArrayList<>();
         final List<RequestMemory.Request> held = new ArrayList<>();
         Principal user = Principal.ANONYMOUS;
         boolean isKnown = true;
         boolean wantsMore = true;
+        int unsent;
+        Throwable failure;
 
         Client() {
             channel.freezeTime();
-            channel.pipeline().addLast(frames);
+            channel.pipeline().addLast(frames, new ChannelInboundHandlerAdapter() {
+                @Override
+                public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                    failure = cause;
+                    context.close();
+                }
+            });
             clients.add(this);
         }
 
+        /** Sends up to so many bytes of the request, as far as they are read. A complete request is answered. */
+        Client upload(int bytes) {
+            for (int left = Math.min(bytes, unsent); left > 0 && isRead(); left -= PIECE) {
+                unsent -= Math.min(left, PIECE);
+                channel.writeInbound(Unpooled.wrappedBuffer(new byte[Math.min(left, PIECE)]));
+            }
+            held.forEach(RequestMemory.Request::end);
+            return this;
+        }
+
         Client begin(int bytes) {
+            unsent = bytes;
             channel.writeInbound(Unpooled.buffer().writeInt(bytes));
             return this;
         }
@@ -71,7 +101,7 @@ class IncomingFramesTest {
         }
 
         boolean isRead() {
-            return channel.config().isAutoRead();
+            return channel.isOpen() && channel.config().isAutoRead();
         }
 
         @Override
@@ -85,8 +115,8 @@ class IncomingFramesTest {
         }
 
         @Override
-        public Principal sender() {
-            return user;
+        public CompletableFuture<RequestMemory.Request> reserve(int bytes) {
+            return shared.reserve(MemoryOwner.of(user, 0), bytes);
         }
 
         @Override
@@ -102,10 +132,14 @@ class IncomingFramesTest {
         }
     }
 
+    @AfterEach
+    void shouldReleaseAllUploads() {
+        clients.forEach(client -> client.channel.close());
+        assertThat(inbound.memory.uploads().used()).isZero();
+    }
+
     private void passTime() {
-        List<Runnable> due = List.copyOf(timed);
-        timed.clear();
-        due.forEach(Runnable::run);
+        inbound.tick();
         clients.forEach(client -> client.channel.runPendingTasks());
     }
 
@@ -132,14 +166,13 @@ class IncomingFramesTest {
 
     @Test
     void shouldWaitForMemoryThatAnotherProtocolUses() {
-        RequestMemory.Request other = shared.request(Principal.ANONYMOUS);
-        other.take(MEMORY);
+        Runnable release = inbound.exhaustRequests();
         Client client = new Client().send(10);
         passTime();
         assertThat(client.requests).isEmpty();
         assertThat(client.isRead()).isFalse();
 
-        other.end();
+        release.run();
         passTime();
         assertThat(client.requests).hasSize(1);
         assertThat(client.isRead()).isTrue();
@@ -170,18 +203,71 @@ class IncomingFramesTest {
     }
 
     @Test
-    void shouldTakeTheMemoryFromARequestThatDoesNotArrive() {
-        Client silent = new Client().begin(LARGE);
-        Client gone = new Client().begin(LARGE);
-        Client next = new Client().send(LARGE);
-        gone.channel.close();
+    void shouldHoldOnlyWhatHasArrivedAndEndAnUploadOnlyWhenItStalls() {
+        Client slow = new Client().begin(PICTURE);
+        for (int i = 0; i < 20; i++) {
+            slow.upload(100);
+            inbound.pass(Duration.ofSeconds(29));
+            passTime();
+        }
+        assertThat(slow.failure).isNull();
+        assertThat(inbound.used()).isBetween(2_000L, 3_000L);
 
-        silent.channel.advanceTimeBy(31, TimeUnit.SECONDS);
-        silent.channel.runPendingTasks();
+        inbound.pass(Duration.ofSeconds(1));
         passTime();
 
-        assertThatThrownBy(silent.channel::checkException).hasMessageContaining("did not arrive within 30 s");
-        assertThat(next.requests).hasSize(1);
+        assertThat(slow.failure).hasMessageContaining("for 30 s");
+        assertThat(inbound.used()).isZero();
+    }
+
+    @Test
+    void shouldFinishSlowUploadsThatExceedTheMemoryAndServePromptOnesMeanwhile() {
+        List<Client> slow =
+                Stream.generate(() -> new Client().begin(PICTURE)).limit(40).toList();
+
+        for (int tick = 0; tick < 3_000; tick++) {
+            slow.forEach(client -> client.upload(PIECE));
+            passTime();
+            assertThat(inbound.used()).isLessThan(UPLOADS);
+            if (tick % 500 == 20) {
+                assertThat(new Client().begin(PICTURE).upload(PICTURE).requests).hasSize(1);
+            }
+        }
+
+        assertThat(slow).allMatch(client -> client.requests.size() == 1);
+    }
+
+    @Test
+    void shouldEndUploadsThatOnlyTrickleWhileOthersWait() {
+        List<Client> trickling =
+                Stream.generate(() -> new Client().begin(PICTURE)).limit(60).toList();
+        Client prompt = new Client().begin(PICTURE);
+
+        for (int tick = 0; tick < 60; tick++) {
+            trickling.forEach(client -> client.upload(Math.max(1, client.unsent - PIECE)));
+            prompt.upload(PICTURE);
+            passTime();
+            assertThat(inbound.used()).isLessThan(UPLOADS);
+        }
+        assertThat(prompt.requests).hasSize(1);
+
+        for (int tick = 0; tick < 30; tick++) {
+            trickling.forEach(client -> client.upload(1));
+            passTime();
+        }
+        assertThat(trickling.get(0).failure).hasMessageContaining("others need its memory");
+    }
+
+    @Test
+    void shouldNotBlameAClientForTheTimeThatItWaits() {
+        Runnable release = inbound.exhaustRequests();
+        Client client = new Client().begin(PICTURE).upload(PICTURE);
+
+        inbound.pass(Duration.ofMinutes(5));
+        release.run();
+        passTime();
+
+        assertThat(client.requests).hasSize(1);
     }
 
     @Test
@@ -206,6 +292,6 @@ class IncomingFramesTest {
     void shouldRefuseALargeRequestOfAClientWithoutCredentials() {
         Client stranger = new Client();
         stranger.isKnown = false;
-        assertThatThrownBy(() -> stranger.begin(70_000)).hasMessageContaining("without credentials");
+        assertThat(stranger.begin(70_000).failure).hasMessageContaining("without credentials");
     }
 }

@@ -3,11 +3,12 @@ package io.holdfast.node.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LargeWorkTest {
-    private final LargeWork work = new LargeWork(10, 1, 40, Runnable::run);
+    private final LargeWork work = new LargeWork(10, 1, 40, MemoryShare.of(1 << 20), Runnable::run);
 
     @Test
     void shouldLetLargeStepsWaitUpToTheLimitAndPassOnTheTurnOfAFailedOne() {

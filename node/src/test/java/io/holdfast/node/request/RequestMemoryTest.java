@@ -7,50 +7,59 @@ import io.holdfast.consensus.Refusal;
 import org.junit.jupiter.api.Test;
 
 class RequestMemoryTest {
-    private static final Principal ANNA = Principal.ofUser("anna");
+    private static final int UNIT = 8 << 10;
+    private static final MemoryOwner ANNA = MemoryOwner.of(Principal.ofUser("anna"), 1);
+    private static final MemoryOwner PORT = MemoryOwner.of(Principal.ANONYMOUS, 2);
 
-    private final RequestMemory memory = new RequestMemory(100);
+    private final RequestMemory memory = new TestInbound(0, 100 * UNIT).memory.requests();
 
     @Test
     void shouldRefuseWhatOthersLeaveNoMemoryFor() {
-        RequestMemory.Request first = memory.request(Principal.ANONYMOUS);
-        first.take(60);
-        RequestMemory.Request second = memory.request(Principal.ANONYMOUS);
-        second.take(30);
+        RequestMemory.Request first = memory.take(TestInbound.OTHER_PORT, 60 * UNIT);
+        RequestMemory.Request second = memory.take(PORT, 30 * UNIT);
 
-        assertThatThrownBy(() -> second.take(11)).isInstanceOf(Refusal.class).hasMessageContaining("too many requests");
+        assertThatThrownBy(() -> second.grow(11 * UNIT))
+                .isInstanceOf(Refusal.class)
+                .hasMessageContaining("too many requests");
 
-        assertThat(memory.used()).isEqualTo(90);
+        assertThat(memory.used()).isEqualTo(90 * UNIT);
         first.end();
-        second.take(11);
-        second.release(1);
-        assertThat(memory.used()).isEqualTo(40);
+        second.grow(11 * UNIT);
         second.end();
-        second.take(10); // a part that arrives late
+        second.grow(10); // a part that arrives late
         second.end();
         assertThat(memory.used()).isZero();
     }
 
     @Test
     void shouldLeaveHalfToOthersThanOneUser() {
-        RequestMemory.Request first = memory.request(ANNA);
-        first.take(40);
+        memory.take(ANNA, 40 * UNIT);
 
-        assertThatThrownBy(() -> memory.request(ANNA).take(11))
+        assertThatThrownBy(() -> memory.take(ANNA, 11 * UNIT))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("'anna'");
 
-        memory.request(ANNA).take(10);
-        memory.request(Principal.ofUser("bert")).take(50);
-        assertThat(memory.used()).isEqualTo(100);
+        memory.take(ANNA, 10 * UNIT);
+        memory.take(MemoryOwner.of(Principal.ofUser("bert"), 1), 50 * UNIT);
+        assertThat(memory.used()).isEqualTo(100 * UNIT);
+    }
+
+    @Test
+    void shouldLeaveAQuarterToOtherPortsAndAlwaysTakeSmallRequests() {
+        for (int i = 0; i < 75; i++) {
+            memory.take(PORT, UNIT);
+        }
+
+        assertThatThrownBy(() -> memory.take(PORT, UNIT)).isInstanceOf(Refusal.class);
+        memory.take(PORT, RequestMemory.SMALL_BYTES);
+        memory.take(TestInbound.OTHER_PORT, UNIT);
     }
 
     /** Otherwise it would be refused forever. */
     @Test
     void shouldAcceptALargeRequestIfThereAreNoOthers() {
-        RequestMemory.Request large = memory.request(ANNA);
-        large.take(90);
-        large.take(90);
+        RequestMemory.Request large = memory.take(ANNA, 90 * UNIT);
+        large.grow(90 * UNIT);
         large.end();
         assertThat(memory.used()).isZero();
     }

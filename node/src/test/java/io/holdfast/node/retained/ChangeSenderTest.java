@@ -3,6 +3,7 @@ package io.holdfast.node.retained;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.RetainChange;
 import io.holdfast.internal.v1.RetainResult;
 import io.holdfast.node.router.SteppedTime;
@@ -21,7 +22,7 @@ class ChangeSenderTest {
     private final List<List<String>> batches = new ArrayList<>();
     private CompletableFuture<List<RetainResult>> answer;
     private boolean isDown;
-    private final ChangeSender sender = new ChangeSender(this::write, time, time, 600, 1_000);
+    private final ChangeSender sender = new ChangeSender(this::write, time, time, 600, 1_000, MemoryShare.of(1_000));
 
     @Test
     void shouldRepeatABatchBeforeTheLaterChanges() {

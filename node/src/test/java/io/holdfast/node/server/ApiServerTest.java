@@ -29,7 +29,7 @@ import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.TestInbound;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RestoreBatchesResponse;
@@ -61,7 +61,7 @@ class ApiServerTest {
                 Map.of(),
                 List.of("listen.host=127.0.0.1", "listen.api-port=" + free(), "listen.node-port=" + free()));
         server = new ApiServer(
-                config, Runnable::run, empty(NodeServiceGrpc.getServiceDescriptor()), null, new RequestMemory(1 << 20));
+                config, Runnable::run, empty(NodeServiceGrpc.getServiceDescriptor()), null, TestInbound.ample().memory);
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     seen.set(context);

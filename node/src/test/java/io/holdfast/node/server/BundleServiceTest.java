@@ -17,7 +17,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.TestInbound;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.RestoreBatchesRequest;
@@ -72,7 +72,7 @@ class BundleServiceTest {
         NodeServiceGrpc.getServiceDescriptor()
                 .getMethods()
                 .forEach(method -> hello.unary(method, (context, request) -> new CompletableFuture<>()));
-        server = new ApiServer(config, Runnable::run, hello.build(), null, new RequestMemory(1 << 20));
+        server = new ApiServer(config, Runnable::run, hello.build(), null, TestInbound.ample().memory);
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     Arrived one = new Arrived(context, request.getPartition().getTopic(), new CompletableFuture<>());

@@ -11,8 +11,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.TestInbound;
+import io.holdfast.node.request.UploadMemory.Upload;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.BackupServiceGrpc.BackupServiceFutureStub;
 import io.holdfast.v1.RestoreBatchesRequest;
@@ -40,7 +41,8 @@ class CallMemoryTest {
     private static final int REQUEST_BYTES = 1 << 20;
     private static final int MEMORY = 8 * REQUEST_BYTES;
 
-    private final RequestMemory memory = new RequestMemory(MEMORY);
+    private final TestInbound inbound = new TestInbound(2 * MEMORY, MEMORY);
+    private final RequestMemory memory = inbound.memory.requests();
     private final ExecutorService executor = Executors.newFixedThreadPool(4);
     /** The responses that the test owes. */
     private final BlockingQueue<CompletableFuture<RestoreBatchesResponse>> pending = new LinkedBlockingQueue<>();
@@ -56,7 +58,7 @@ class CallMemoryTest {
                 List.of("listen.host=127.0.0.1", "listen.api-port=" + free(), "listen.node-port=" + free()));
         ApiService hello =
                 ApiService.of(ServiceDescriptor.newBuilder("hello").build()).build();
-        server = new ApiServer(config, executor, hello, null, memory);
+        server = new ApiServer(config, executor, hello, null, inbound.memory);
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     CompletableFuture<RestoreBatchesResponse> response = new CompletableFuture<>();
@@ -97,7 +99,10 @@ class CallMemoryTest {
     /** A channel ends only after it has sent all its data. */
     @Test
     void shouldLetAClientFinishARefusedRequestThatExceedsTheWindow() throws Exception {
-        memory.request(Principal.ANONYMOUS).take(MEMORY);
+        Upload other = inbound.memory.uploads().open(() -> TestInbound.OTHER_PORT, null);
+        other.begin(0);
+        other.add(2 * MEMORY);
+        assertThat(other.tryRead(2 * MEMORY)).isTrue();
         RestoreBatchesRequest request = RestoreBatchesRequest.newBuilder()
                 .addBatches(ByteString.copyFrom(new byte[11 << 20]))
                 .build();
@@ -139,10 +144,10 @@ class CallMemoryTest {
             }
         }
         assertThat(answered).isEqualTo(pending.size());
-        for (int i = 0; i < 6000 && memory.used() > 0; i++) { // a call gives its memory back after its response
+        for (int i = 0; i < 6000 && inbound.used() > 0; i++) { // a call gives its memory back after its response
             Thread.sleep(5);
         }
-        assertThat(memory.used()).isZero();
+        assertThat(inbound.used()).isZero();
         pending.clear();
         ListenableFuture<RestoreBatchesResponse> next =
                 stub.withDeadlineAfter(60, TimeUnit.SECONDS).restoreBatches(request);

@@ -100,7 +100,7 @@ final class AmqpChannel {
         }
         peer.metrics().messagesIn().inc();
         if (transaction == null) {
-            publishes.publish(publish);
+            publishes.publish(publish, command.bytes());
         } else {
             transaction.publish(publish, command.bytes());
         }

@@ -61,8 +61,8 @@ final class AmqpConnection implements CommandConnection.Protocol {
         this.shared = shared;
         this.isDraining = isDraining;
         this.outbox = new Outbox(connection.output());
-        this.memory = shared.memory().newShare();
-        this.parser = new AmqpParser(this::accept, shared.bodyBytesMax(), memory);
+        this.memory = shared.memory().newShare(connection.socket()::owner);
+        this.parser = new AmqpParser(this::accept, shared.bodyBytesMax(), memory, connection::newBody);
     }
 
     @Override
@@ -195,7 +195,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
     }
 
     private void beat() {
-        if (connection.isPaused() || state == State.FINISHING) {
+        if (connection.excusesSilence() || state == State.FINISHING) {
             silentHalfIntervals = 0;
         }
         if (silentHalfIntervals++ < SILENT_HALF_INTERVALS_MAX) {

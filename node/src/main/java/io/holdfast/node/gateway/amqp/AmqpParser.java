@@ -1,13 +1,16 @@
 package io.holdfast.node.gateway.amqp;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.ContentMemory;
+import io.holdfast.node.gateway.PartialBody;
 import io.holdfast.node.message.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class AmqpParser {
     /** Until the client has tuned the connection. Its login can contain a long token. */
     private static final int FIRST_FRAME_BYTES_MAX = 32 << 10;
-    /** A smaller header takes no {@link ContentMemory}, and neither does a body in one frame. */
+    /** A smaller header takes no {@link ContentMemory}, if no other message is incomplete. */
     private static final int FREE_HEADER_BYTES = 1 << 10;
 
     private final Consumer<Command> commands;
     private final int bodyBytesMax;
     private final ContentMemory.Share memory;
+    private final IntFunction<PartialBody> bodies;
     private final IntObjectMap<Arriving> arriving = new IntObjectHashMap<>();
     private int frameBytesMax = FIRST_FRAME_BYTES_MAX;
     private boolean takesMessages;
@@ -33,9 +37,11 @@ final class AmqpParser {
 
         @Nullable
         ContentHeader header;
-        /** Null if it is skipped. */
+        /** Null unless the body has several frames. */
         @Nullable
-        ByteString body = ByteString.EMPTY;
+        PartialBody body;
+
+        boolean isSkipped;
         /** Unsigned. */
         long missingBytes;
 
@@ -47,10 +53,12 @@ final class AmqpParser {
         }
     }
 
-    AmqpParser(Consumer<Command> commands, int bodyBytesMax, ContentMemory.Share memory) {
+    AmqpParser(
+            Consumer<Command> commands, int bodyBytesMax, ContentMemory.Share memory, IntFunction<PartialBody> bodies) {
         this.commands = commands;
         this.bodyBytesMax = bodyBytesMax;
         this.memory = memory;
+        this.bodies = bodies;
     }
 
     void limitFrames(int bytes) {
@@ -128,7 +136,11 @@ final class AmqpParser {
         } else if (!takesMessages || channel == 0 || arriving.size() == Frames.CHANNELS_MAX) {
             throw new AmqpError(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'").in(method);
         } else {
-            arriving.put(channel, new Arriving(address));
+            Arriving message = new Arriving(address);
+            arriving.put(channel, message);
+            if (arriving.size() > 1) {
+                take(message, payload.memoryBytes() + FREE_HEADER_BYTES);
+            }
         }
     }
 
@@ -145,11 +157,13 @@ final class AmqpParser {
         }
         message.header = header;
         if (Long.compareUnsigned(header.bodyBytes(), bodyBytesMax) > 0) {
-            message.body = null;
+            message.isSkipped = true;
             Fields refused = new Fields.TooLarge(header.bodyBytes(), bodyBytesMax);
             commands.accept(new Command(channel, AmqpMethod.BASIC_PUBLISH, refused, 0));
         }
-        finishIfWhole(channel, message, header);
+        if (message.missingBytes == 0) {
+            finish(channel, message, header, ByteString.EMPTY);
+        }
     }
 
     private void body(int channel, WireReader payload) {
@@ -163,42 +177,58 @@ final class AmqpParser {
             throw new AmqpError(ReplyCode.FRAME_ERROR, "the body is larger than its content header says");
         }
         message.missingBytes -= bytes;
-        ByteString before = message.body;
-        if (before != null) {
-            if (message.missingBytes != 0) {
-                take(message, bytes);
+        if (message.isSkipped) {
+            if (message.missingBytes == 0) {
+                forget(channel, message);
             }
-            message.body = before.concat(payload.bytes(bytes));
+        } else if (message.body == null && message.missingBytes == 0) {
+            finish(channel, message, header, payload.bytes(bytes));
+        } else {
+            collect(channel, message, header, payload.slice(bytes));
         }
-        finishIfWhole(channel, message, header);
+    }
+
+    private void collect(int channel, Arriving message, ContentHeader header, ByteBuf part) {
+        PartialBody body = message.body == null ? bodies.apply((int) header.bodyBytes()) : message.body;
+        message.body = body;
+        try {
+            body.add(part);
+        } catch (Refusal e) {
+            throw giveUp(e);
+        }
+        if (message.missingBytes == 0) {
+            body.finish(whole -> finish(channel, message, header, UnsafeByteOperations.unsafeWrap(whole)));
+        }
     }
 
     private void take(Arriving message, int bytes) {
         try {
             memory.take(bytes);
         } catch (Refusal e) {
-            // The connection takes seconds to close. Others need this memory to complete their messages.
-            arriving.values().forEach(partial -> memory.release(partial.takenBytes));
-            arriving.clear();
-            throw AmqpErrors.of(e, AmqpMethod.BASIC_PUBLISH);
+            throw giveUp(e);
         }
         message.takenBytes += bytes;
     }
 
-    private void finishIfWhole(int channel, Arriving whole, ContentHeader header) {
-        if (whole.missingBytes != 0) {
-            return;
-        }
+    /** The connection takes seconds to close. Others need this memory to complete their messages. */
+    private AmqpError giveUp(Refusal cause) {
+        arriving.values().forEach(partial -> memory.release(partial.takenBytes));
+        arriving.clear();
+        return AmqpErrors.of(cause, AmqpMethod.BASIC_PUBLISH);
+    }
+
+    private void finish(int channel, Arriving whole, ContentHeader header, ByteString body) {
+        forget(channel, whole);
+        Fields.Address to = whole.address;
+        Message message = new Message(to.exchange(), to.routingKey(), header.properties(), header.headers(), body);
+        int bytes = to.exchange().length() + to.routingKey().length() + whole.headerBytes + body.size();
+        commands.accept(new Command(channel, AmqpMethod.BASIC_PUBLISH, new Fields.Publish(to, message), bytes));
+    }
+
+    private void forget(int channel, Arriving message) {
         arriving.remove(channel);
-        if (whole.takenBytes > 0) {
-            memory.release(whole.takenBytes);
-        }
-        ByteString body = whole.body;
-        if (body != null) {
-            Fields.Address to = whole.address;
-            Message message = new Message(to.exchange(), to.routingKey(), header.properties(), header.headers(), body);
-            int bytes = to.exchange().length() + to.routingKey().length() + whole.headerBytes + body.size();
-            commands.accept(new Command(channel, AmqpMethod.BASIC_PUBLISH, new Fields.Publish(to, message), bytes));
+        if (message.takenBytes > 0) {
+            memory.release(message.takenBytes);
         }
     }
 

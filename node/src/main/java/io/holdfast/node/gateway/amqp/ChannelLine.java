@@ -16,7 +16,7 @@ final class ChannelLine {
     private final BrokerSession broker;
     private final WaitingCommands counted;
     private final Runnable onUnused;
-    private final Deque<Command> waiting = new ArrayDeque<>();
+    private final Deque<WaitingCommands.Entry> waiting = new ArrayDeque<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     /** Null unless it is open. */
@@ -41,8 +41,7 @@ final class ChannelLine {
 
     void accept(Command command) {
         if (isBusy || !tryRun(command)) {
-            waiting.add(command);
-            counted.add(command);
+            waiting.add(counted.add(command));
         }
         advance();
     }
@@ -64,7 +63,7 @@ final class ChannelLine {
     private void advance() {
         while (!isBusy && !finished.isDone()) {
             AmqpError error = failure;
-            Command next = waiting.peek();
+            WaitingCommands.Entry next = waiting.peek();
             if (error != null) {
                 failure = null;
                 closeFor(error);
@@ -73,7 +72,7 @@ final class ChannelLine {
                     onUnused.run();
                 }
                 return;
-            } else if (tryRun(next) && waiting.poll() != null) {
+            } else if (tryRun(next.command()) && waiting.poll() != null) {
                 counted.remove(next);
             }
         }

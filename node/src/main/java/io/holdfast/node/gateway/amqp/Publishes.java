@@ -92,13 +92,14 @@ final class Publishes {
     }
 
     /** @throws AmqpError if the broker refuses the message at once; later messages of the channel then have no effect */
-    void publish(Fields.Publish publish) {
+    void publish(Fields.Publish publish, int fieldBytes) {
         CompletableFuture<Published> result = broker.publish(publish.message());
         Pending pending = new Pending(isConfirming() ? nextSequence++ : 0, publish);
         if (isConfirming()) {
             unconfirmed.add(pending);
         }
         undecided++;
+        peer.connection().holdUntil(result, fieldBytes);
         result.whenComplete(pending);
         if (result.isCompletedExceptionally()) {
             AmqpError error = answerDecided();

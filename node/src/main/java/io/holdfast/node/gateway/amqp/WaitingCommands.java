@@ -21,12 +21,17 @@ final class WaitingCommands {
     private boolean isChecking;
     private int checksInPause;
 
+    /** @param left completes when the command waits no longer */
+    record Entry(Command command, CompletableFuture<Void> left) {}
+
     WaitingCommands(Peer peer) {
         this.peer = peer;
     }
 
     /** Only while the connection reads the command. */
-    void add(Command command) {
+    Entry add(Command command) {
+        Entry entry = new Entry(command, new CompletableFuture<>());
+        peer.connection().holdUntil(entry.left, command.bytes());
         bytes += command.bytes() + COMMAND_BYTES;
         if (bytes > BYTES_MAX && pause == null) {
             CompletableFuture<Void> begun = new CompletableFuture<>();
@@ -37,10 +42,12 @@ final class WaitingCommands {
                 peer.connection().every(CHECK_PERIOD, this::check);
             }
         }
+        return entry;
     }
 
-    void remove(Command command) {
-        bytes -= command.bytes() + COMMAND_BYTES;
+    void remove(Entry entry) {
+        entry.left.complete(null);
+        bytes -= entry.command.bytes() + COMMAND_BYTES;
         CompletableFuture<Void> ended = pause;
         if (ended != null && bytes <= BYTES_MAX / 2) {
             if (checksInPause >= 2) {

@@ -88,6 +88,11 @@ final class WireReader {
         return UnsafeByteOperations.unsafeWrap(array(length));
     }
 
+    /** Valid only while the frame is. */
+    ByteBuf slice(int length) {
+        return buffer.slice(advance(length), length);
+    }
+
     /** The content of a table or an array, which begins with its size. */
     WireReader nested() {
         int length = int32();

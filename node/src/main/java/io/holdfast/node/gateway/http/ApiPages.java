@@ -72,7 +72,7 @@ final class ApiPages implements Pages {
         Route route = match.to.route;
         return new Opened(
                 route.body().isEmpty() ? 0 : bodyBytesMax,
-                body -> CompletableFuture.supplyAsync(() -> answer(match, head, context, body), executor)
+                body -> CompletableFuture.supplyAsync(() -> answer(match, head, context.afterUpload(), body), executor)
                         .thenCompose(answer -> answer));
     }
 

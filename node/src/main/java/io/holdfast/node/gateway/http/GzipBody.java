@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.http;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.RequestBody;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,13 +29,13 @@ final class GzipBody extends GZIPInputStream {
      *
      * @throws Refusal if that is not gzip
      */
-    static Pages.Opened decoding(RequestHead head, Pages.Opened request, Executor executor) {
+    static Pages.Opened decoding(RequestHead head, Pages.Opened request, RequestBody counted, Executor executor) {
         String encoding = String.join(",", head.headers().getAll("Content-Encoding"));
         return switch (encoding.toLowerCase(Locale.ROOT)) {
             case "", "identity" -> request;
             case "gzip", "x-gzip" ->
                 new Pages.Opened(request.bodyBytesMax(), body -> {
-                    IntConsumer memory = head.socket().requestMemory();
+                    IntConsumer memory = counted.growth();
                     return CompletableFuture.supplyAsync(() -> inflate(body, request.bodyBytesMax(), memory), executor)
                             .thenComposeAsync(
                                     request.answer(), head.socket().channel().eventLoop());

@@ -1,7 +1,7 @@
 package io.holdfast.node.gateway.http;
 
 import io.holdfast.node.gateway.ClientSocket;
-import io.netty.buffer.ByteBufUtil;
+import io.holdfast.node.gateway.RequestBody;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,7 +21,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -57,6 +56,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final Pages pages;
     private final Timeouts timeouts;
     private final Executor executor;
+    private final RequestBody body;
     private final Deque<HttpObject> early = new ArrayDeque<>();
     private State state = State.IDLE;
     private @Nullable ScheduledFuture<?> timeout;
@@ -67,7 +67,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private @Nullable RequestHead head;
     private Pages.@Nullable Opened opened;
     private @Nullable Answer refused;
-    private ByteArrayOutputStream body = new ByteArrayOutputStream();
+    /** As announced, or else the limit. */
+    private int bodyBytesMax;
+
     private int skipped;
     private @Nullable EventStream stream;
 
@@ -77,6 +79,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         this.pages = pages;
         this.timeouts = timeouts;
         this.executor = executor;
+        this.body = new RequestBody(socket, this::advance);
     }
 
     @Override
@@ -115,7 +118,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 ReferenceCountUtil.release(next);
             }
         }
-        channel.config().setAutoRead(early.isEmpty());
+        channel.config().setAutoRead(early.isEmpty() && body.mayRead());
     }
 
     private void begin(HttpRequest request) {
@@ -135,11 +138,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         try {
             RequestHead found = RequestHead.of(request.method(), request.uri(), request.headers(), socket);
             head = found;
-            Pages.Opened answering = GzipBody.decoding(found, pages.open(found), executor);
+            Pages.Opened answering = GzipBody.decoding(found, pages.open(found), body, executor);
             if (HttpUtil.getContentLength(request, 0L) > answering.bodyBytesMax()) {
                 throw Problems.tooLarge(answering.bodyBytesMax());
             }
             opened = answering;
+            bodyBytesMax = HttpUtil.getContentLength(request, answering.bodyBytesMax());
             if (waits) {
                 channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
@@ -162,11 +166,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 if (body.size() + bytes > opened.bodyBytesMax()) {
                     throw Problems.tooLarge(opened.bodyBytesMax());
                 }
-                socket.takeMemory(bytes);
-                body.writeBytes(ByteBufUtil.getBytes(content.content()));
+                body.add(content.content(), bodyBytesMax);
+                if (bytes > 0) {
+                    stopTimeout(); // the body checks its own progress
+                }
             } catch (RuntimeException e) {
                 refused = refusal(e);
-                forgetBody();
+                body.release();
+                closeAfter(timeouts.body());
             }
         } else {
             skipped += bytes;
@@ -179,18 +186,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void forgetBody() {
-        socket.releaseMemory();
-        body = new ByteArrayOutputStream();
-    }
-
     private void run(Pages.Opened request) {
         state = State.ANSWERING;
         stopTimeout();
+        body.finish(whole -> run(request, whole));
+    }
+
+    private void run(Pages.Opened request, byte[] whole) {
         CompletableFuture<Answer> answer;
         try {
-            byte[] whole = body.toByteArray();
-            body = new ByteArrayOutputStream(); // its buffer can be twice as large
             answer = request.answer().apply(whole);
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
@@ -210,7 +214,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void answer(Answer answer) {
         state = State.ANSWERING;
-        forgetBody();
+        body.release();
         HttpResponseStatus status = HttpResponseStatus.valueOf(answer.status());
         if (answer.upgrade() != null) {
             upgrade(answer, answer.upgrade());
@@ -280,7 +284,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         stopTimeout();
-        forgetBody();
+        body.release();
         early.forEach(ReferenceCountUtil::release);
         early.clear();
     }

@@ -44,11 +44,7 @@ final class ProjectPages implements Pages {
         this.callers = callers;
         this.dialect = dialect;
         this.executor = gateway.executor();
-        this.large = new LargeWork(
-                gateway.config().limits().readBytesMax(),
-                1,
-                gateway.config().limits().nodeBytesInFlightMax(),
-                executor);
+        this.large = gateway.newConversions();
         services.forEach(service -> service.unary().forEach(one -> {
             JsonCall<?, ?> call = new JsonCall<>(one);
             ProjectRoute route = ProjectRoute.of(call.descriptor());
@@ -79,7 +75,7 @@ final class ProjectPages implements Pages {
                 return new Opened(
                         BODY_BYTES_MAX,
                         body -> convert(body.length, () -> request(one, name, head, body))
-                                .thenCompose(request -> one.call.run(context, request))
+                                .thenCompose(request -> one.call.run(context.afterUpload(), request))
                                 .thenCompose(
                                         response -> convert(response.getSerializedSize(), () -> answer(response))));
             }

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param first until the headers of the first request, encryption included
  * @param idle until the headers of a later request
- * @param body for sending the body of a request
+ * @param body until the body of a request begins, and for all of a refused one
  * @param answer for receiving an answer
  */
 record Timeouts(Duration first, Duration idle, Duration body, Duration answer) {

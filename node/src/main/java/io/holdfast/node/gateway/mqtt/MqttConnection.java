@@ -36,9 +36,6 @@ final class MqttConnection implements CommandConnection.Protocol {
 
     private boolean isRefused;
     private boolean isHeard;
-    /** The connection itself limits the time for a large packet, and shows none of it before its end. */
-    private boolean awaitsLargePacket;
-
     private int silentChecks;
 
     MqttConnection(CommandConnection connection, MqttGateway.Shared shared, BooleanSupplier isDraining) {
@@ -71,7 +68,6 @@ final class MqttConnection implements CommandConnection.Protocol {
         }
         try {
             int size = session == null ? connectBytes(arrived) : checked(Codec.packetBytes(arrived));
-            awaitsLargePacket = size > Math.max(arrived.readableBytes(), CommandConnection.LARGE_BYTES);
             if (size == 0 || size > arrived.readableBytes()) {
                 return size;
             }
@@ -171,7 +167,7 @@ final class MqttConnection implements CommandConnection.Protocol {
     }
 
     private void checkSilence() {
-        silentChecks = isHeard || awaitsLargePacket || connection.isPaused() ? 0 : silentChecks + 1;
+        silentChecks = isHeard || connection.excusesSilence() ? 0 : silentChecks + 1;
         isHeard = false;
         if (silentChecks == SILENT_CHECKS_MAX) {
             fail(ReasonCode.KEEP_ALIVE_TIMEOUT, "the client has sent nothing for one and a half times its keep-alive");

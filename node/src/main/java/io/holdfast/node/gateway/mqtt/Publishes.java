@@ -59,6 +59,7 @@ final class Publishes {
         }
         CompletableFuture<Void> pause = peer.isEnding() ? null : peer.session.pause();
         if (pause != null) {
+            peer.connection.holdUntil(pause, message.record().sizeInBytes());
             peer.connection.pauseUntil(pause);
         }
     }

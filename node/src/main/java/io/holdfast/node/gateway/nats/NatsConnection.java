@@ -234,7 +234,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
     }
 
     private void checkAlive() {
-        if (hasHeardClient || connection.isPaused()) {
+        if (hasHeardClient || connection.excusesSilence()) {
             hasHeardClient = false;
             ownPings = 0;
         } else if (ownPings++ < OWN_PINGS_MAX) {

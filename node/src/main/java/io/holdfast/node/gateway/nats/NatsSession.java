@@ -68,6 +68,7 @@ final class NatsSession {
         }
         CompletableFuture<Void> pause = router.pause();
         if (pause != null) {
+            connection.holdUntil(pause, message.record().sizeInBytes());
             connection.pauseUntil(pause);
         }
     }

@@ -7,11 +7,10 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +28,14 @@ final class FrameParser {
 
     static final int HEADERS_MAX = 256;
     /** So much of a body without a length waits in the buffer of the socket. */
-    static final int PIECE_BYTES = 32 << 10;
+    static final int PIECE_BYTES = 4 << 10;
 
+    private static final int HEADER_MEMORY_BYTES = 128;
     private static final String TOO_LARGE = "Frame too large";
 
-    private final IntConsumer reserve;
+    private final Consumer<ByteBuf> pieces;
     private StompVersion version = StompVersion.V1_0;
-    private int bodyBytesMax = PIECE_BYTES / 2;
+    private int bodyBytesMax = HEAD_BYTES_MAX / 2;
 
     // The frame that is arriving.
     private @Nullable String command;
@@ -48,17 +48,22 @@ final class FrameParser {
     /** So many of the unread bytes do not contain the end of the line, or of the body. */
     private int searched;
 
-    private @Nullable ByteArrayOutputStream pieces;
+    private int passedBytes;
 
-    /** @param reserve gets the size of each piece of a long body that the parser keeps, and throws if there is no memory for it */
-    FrameParser(IntConsumer reserve) {
-        this.reserve = reserve;
+    /** @param pieces gets a long body without a length, piece by piece. Its frame then has an empty body */
+    FrameParser(Consumer<ByteBuf> pieces) {
+        this.pieces = pieces;
     }
 
     /** Until then, headers are not escaped, and a body must be small. */
     void connected(StompVersion agreed, int newBodyBytesMax) {
         version = agreed;
         bodyBytesMax = newBodyBytesMax;
+    }
+
+    /** About the heap for the headers of the frame that is not whole yet. */
+    int headMemoryBytes() {
+        return headBytes + headerLines * HEADER_MEMORY_BYTES;
     }
 
     /** The size of the body and its end, if the parser waits for a body of known length; otherwise 0. */
@@ -127,7 +132,7 @@ final class FrameParser {
         int start = in.readerIndex();
         int count = Math.min(in.readableBytes(), limit);
         int found = searched < count ? in.indexOf(start + searched, start + count, end) : -1;
-        searched = found < 0 ? count : 0;
+        searched = found < 0 ? Math.max(searched, count) : 0;
         return found < 0 ? -1 : found - start;
     }
 
@@ -206,32 +211,29 @@ final class FrameParser {
     }
 
     private @Nullable ByteString readUntilNul(ByteBuf in) {
-        int room = bodyBytesMax - (pieces == null ? 0 : pieces.size());
+        int room = bodyBytesMax - passedBytes;
         int length = find(in, (byte) 0, room + 1);
         if (length < 0) {
             if (in.readableBytes() > room) {
                 throw bodyTooLarge();
             }
             if (in.readableBytes() >= PIECE_BYTES) {
-                keepPiece(in);
+                passPiece(in, in.readableBytes());
             }
             return null;
         }
-        byte[] body = take(in, length, 1);
-        if (pieces != null) {
-            pieces.writeBytes(body);
-            body = pieces.toByteArray();
-            pieces = null;
+        if (passedBytes == 0) {
+            return UnsafeByteOperations.unsafeWrap(take(in, length, 1));
         }
-        return UnsafeByteOperations.unsafeWrap(body);
+        passPiece(in, length);
+        in.skipBytes(1);
+        passedBytes = 0;
+        return ByteString.EMPTY;
     }
 
-    private void keepPiece(ByteBuf in) {
-        reserve.accept(in.readableBytes());
-        if (pieces == null) {
-            pieces = new ByteArrayOutputStream();
-        }
-        pieces.writeBytes(take(in, in.readableBytes(), 0));
+    private void passPiece(ByteBuf in, int count) {
+        pieces.accept(in.readSlice(count));
+        passedBytes += count;
         searched = 0;
     }
 

@@ -40,6 +40,7 @@ final class Sends {
         }
         CompletableFuture<CompletableFuture<Void>> begun = ready.thenApplyAsync(
                 done -> publish(frame, destination, withReplyQueue(message, replies), transaction), peer);
+        peer.connection().holdUntil(begun, frame.body().size());
         return peer.answers().pauseFor(begun).thenCompose(Function.identity());
     }
 
@@ -75,6 +76,7 @@ final class Sends {
             return Answers.DONE;
         }
         CompletableFuture<Published> published = peer.channel().publish(message);
+        peer.connection().holdUntil(published, frame.body().size());
         pauseIfAsked();
         boolean wantsResult = frame.has("receipt") || destination.kind() == Kind.QUEUE;
         return published.thenAccept(result -> {

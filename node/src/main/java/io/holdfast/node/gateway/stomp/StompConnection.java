@@ -1,9 +1,11 @@
 package io.holdfast.node.gateway.stomp;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.broker.BrokerSession;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.ContentMemory;
+import io.holdfast.node.gateway.PartialBody;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads the frames of one client, logs it in, and gives the further frames to its session. On the event loop. */
 final class StompConnection implements CommandConnection.Protocol {
     static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(30);
+
+    /** Smaller headers take no {@link ContentMemory}. */
+    private static final int FREE_HEAD_BYTES = 4 << 10;
 
     private static final String BAD_CONNECT = "Bad CONNECT";
 
@@ -30,7 +35,9 @@ final class StompConnection implements CommandConnection.Protocol {
     private @Nullable StompSession session;
 
     private @Nullable BrokerSession broker;
-    /** Memory for the body that is arriving. */
+    /** Null unless a long body without a length is arriving. */
+    private @Nullable PartialBody body;
+    /** Memory for the headers of the frame that is arriving. */
     private int reservedBytes;
 
     private boolean isHeard;
@@ -39,14 +46,16 @@ final class StompConnection implements CommandConnection.Protocol {
         this.connection = connection;
         this.shared = shared;
         this.isDraining = isDraining;
-        this.memory = shared.memory().newShare();
-        this.parser = new FrameParser(this::reserve);
+        this.memory = shared.memory().newShare(connection.socket()::owner);
+        this.parser = new FrameParser(this::keepPiece);
         this.answers = new Answers(connection, shared.metrics().errors(), this::stopDeliveries, this::closeBroker);
     }
 
-    private void reserve(int bytes) {
-        memory.take(bytes);
-        reservedBytes += bytes;
+    private void keepPiece(ByteBuf piece) {
+        if (body == null) {
+            body = connection.newBody(shared.bodyBytesMax());
+        }
+        body.add(piece);
     }
 
     @Override
@@ -59,6 +68,10 @@ final class StompConnection implements CommandConnection.Protocol {
         if (session == null) {
             fail(BAD_CONNECT, "Send CONNECT within " + CONNECT_TIME_MAX.toSeconds() + " s");
         }
+    }
+
+    private void fail(StompError error) {
+        fail(error.title, error.detail);
     }
 
     private void fail(String title, String detail) {
@@ -75,23 +88,47 @@ final class StompConnection implements CommandConnection.Protocol {
         }
         try {
             Frame frame = parser.read(arrived);
+            countHead();
             if (frame == null) {
                 return parser.awaitedBytes();
             }
-            if (reservedBytes > 0) {
-                memory.release(reservedBytes);
-                reservedBytes = 0;
+            PartialBody pieces = body;
+            body = null;
+            if (pieces == null) {
+                handle(frame);
+            } else {
+                pieces.finish(whole ->
+                        handle(new Frame(frame.command(), frame.headers(), UnsafeByteOperations.unsafeWrap(whole))));
             }
+        } catch (StompError | Refusal e) {
+            fail(StompError.of(e));
+        }
+        return 0;
+    }
+
+    private void countHead() {
+        int bytes = Math.max(0, parser.headMemoryBytes() - FREE_HEAD_BYTES);
+        if (bytes > reservedBytes) {
+            memory.take(bytes - reservedBytes);
+        } else if (bytes < reservedBytes) {
+            memory.release(reservedBytes - bytes);
+        }
+        reservedBytes = bytes;
+    }
+
+    private void handle(Frame frame) {
+        if (answers.isEnding()) {
+            return;
+        }
+        try {
             if (session == null) {
                 connect(frame);
             } else {
                 session.handle(answers.version() == StompVersion.V1_0 ? frame.trimmed() : frame);
             }
         } catch (StompError | Refusal e) {
-            StompError error = StompError.of(e);
-            fail(error.title, error.detail);
+            fail(StompError.of(e));
         }
-        return 0;
     }
 
     private void connect(Frame frame) {
@@ -167,9 +204,8 @@ final class StompConnection implements CommandConnection.Protocol {
         login.heartBeats().start(connection, this::takeHeard, this::silent);
     }
 
-    /** The connection itself limits the time for a large body, and shows none of it before its end. */
     private boolean takeHeard() {
-        boolean isAlive = isHeard || connection.isPaused() || parser.awaitedBytes() > FrameParser.PIECE_BYTES;
+        boolean isAlive = isHeard || connection.excusesSilence();
         isHeard = false;
         return isAlive;
     }

@@ -41,7 +41,12 @@ final class Pushers implements AutoCloseable {
                 loop,
                 new PushClient(loop, SslContextBuilder.forClient()),
                 new PushBudget(node.memory().share(MemoryUse.PUSH)),
-                new LargeWork(node.config().limits().batchBytesMax(), 1, Long.MAX_VALUE, node.executor()),
+                new LargeWork(
+                        node.config().limits().batchBytesMax(),
+                        1,
+                        Long.MAX_VALUE,
+                        node.memory().share(MemoryUse.REQUESTS),
+                        node.executor()),
                 metrics);
     }
 

@@ -14,6 +14,7 @@ import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.Frame;
 import com.rabbitmq.client.impl.LongStringHelper;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.broker.Declarations.Declared;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.EmbeddedGateways;
@@ -29,6 +30,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,7 @@ class AmqpConnectionTest {
     private static final QueueConsumer CONSUMER = () -> CompletableFuture.completedFuture(null);
 
     private final ScriptedBroker broker = new ScriptedBroker();
-    private final ContentMemory memory = new ContentMemory(1 << 30);
+    private final ContentMemory memory = new ContentMemory(MemoryShare.of(1 << 30));
     private final GatewayMetrics metrics = GatewayMetrics.of(new MetricRegistry(), "amqp");
     private final AmqpGateway gateway = new AmqpGateway(new AmqpGateway.Shared(
             (contexts, namespace, revoked) -> namespace.equals("/")
@@ -60,19 +62,21 @@ class AmqpConnectionTest {
             memory,
             metrics));
     private final EmbeddedChannel socket = new EmbeddedChannel();
+    private EmbeddedGateways node;
 
     @AfterEach
     void releaseEverything() {
         socket.finishAndReleaseAll();
         assertThat(List.of(
                         memory.used(),
+                        node.inbound.memory.uploads().used(),
                         metrics.connections().getCount(),
                         metrics.consumers().getCount()))
                 .containsOnly(0L);
     }
 
     private void connect(boolean isSecured) {
-        EmbeddedGateways node = new EmbeddedGateways(isSecured);
+        node = new EmbeddedGateways(isSecured);
         node.withRouter();
         socket.freezeTime();
         node.connectCommands(socket, gateway);
@@ -207,6 +211,37 @@ class AmqpConnectionTest {
         assertThat(logIn("AMQPLAIN", "\5LOGINS\0\0\0\1a\10PASSWORDS\0\0\0\1b")).containsExactly("0 connection.tune");
         assertThat(after(AmqpConnection.HANDSHAKE_TIMEOUT))
                 .containsExactly("0 connection.close 320 CONNECTION_FORCED - handshake_timeout");
+    }
+
+    @Test
+    void shouldSlowAPublisherWhileTheHeapHasNoRoomForItsMessage() {
+        open();
+        Runnable release = node.inbound.exhaustRequests();
+
+        assertThat(publish("large", false, 500_000)).isEmpty();
+        assertThat(broker.publishes).isEmpty();
+        assertThat(socket.config().isAutoRead()).isFalse();
+
+        release.run();
+        assertThat(read()).isEmpty();
+        assertThat(node.inbound.used()).as("until it is stored").isGreaterThan(500_000);
+        broker.publishes.get(0).complete(STORED);
+        assertThat(node.inbound.used()).isZero();
+    }
+
+    @Test
+    void shouldExpectNoHeartbeatsWhileALargeFrameArrives() {
+        open(Frames.BYTES_MAX, 1, "/");
+        say(1, new AMQImpl.Channel.Open(""));
+        byte[] message = ClientFrames.join(
+                ClientFrames.publish(1, PUBLISH, new AMQP.BasicProperties(), new byte[100_000], 100_000));
+
+        for (int at = 0; at < message.length; at += 5_000) {
+            say(Arrays.copyOfRange(message, at, Math.min(message.length, at + 5_000)));
+            after(Duration.ofSeconds(1));
+        }
+
+        assertThat(broker.publishes).hasSize(1);
     }
 
     @Test

@@ -302,13 +302,13 @@ class AmqpParserTest {
     void shouldLimitTheMemoryOfIncompleteMessagesAndFreeThatOfCompleteOnes() {
         List<byte[]> complete = new ArrayList<>();
         List<byte[]> incomplete = new ArrayList<>();
-        for (int channel = 1; channel <= 20; channel++) {
+        for (int channel = 1; channel <= 60; channel++) {
             List<byte[]> frames = ClientFrames.publish(channel, PUBLISH, PLAIN, new byte[9_000], 8_000);
             complete.addAll(frames);
             incomplete.addAll(frames.subList(0, 3));
         }
 
-        assertThat(ParsedCommands.of(join(complete)).messages()).hasSize(20);
+        assertThat(ParsedCommands.of(join(complete)).messages()).hasSize(60);
         assertThat(ParsedCommands.of(join(incomplete)).error()).startsWith("RESOURCE_ERROR");
     }
 }

@@ -2,12 +2,17 @@ package io.holdfast.node.gateway.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.gateway.ContentMemory;
+import io.holdfast.node.gateway.PartialBody;
 import io.holdfast.node.message.Message;
+import io.holdfast.node.request.TestInbound;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -19,6 +24,18 @@ record ParsedCommands(List<Command> commands, String error) {
     static final int BODY_BYTES_MAX = 10_000;
     static final int MEMORY_BYTES = 100_000;
 
+    private record Body(ByteBuf collected) implements PartialBody {
+        @Override
+        public void add(ByteBuf bytes) {
+            collected.writeBytes(bytes);
+        }
+
+        @Override
+        public void finish(Consumer<byte[]> then) {
+            then.accept(ByteBufUtil.getBytes(collected));
+        }
+    }
+
     static ParsedCommands of(byte[] input) {
         return of(input, () -> input.length);
     }
@@ -26,7 +43,11 @@ record ParsedCommands(List<Command> commands, String error) {
     /** @param pieces how many bytes arrive next */
     static ParsedCommands of(byte[] input, IntSupplier pieces) {
         List<Command> commands = new ArrayList<>();
-        AmqpParser parser = new AmqpParser(commands::add, BODY_BYTES_MAX, new ContentMemory(MEMORY_BYTES).newShare());
+        AmqpParser parser = new AmqpParser(
+                commands::add,
+                BODY_BYTES_MAX,
+                new ContentMemory(MemoryShare.of(MEMORY_BYTES)).newShare(() -> TestInbound.OTHER_PORT),
+                size -> new Body(Unpooled.buffer()));
         parser.allowMessages();
         ByteBuf arrived = Unpooled.wrappedBuffer(input).writerIndex(0);
         String error = "";

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.primitives.Bytes;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.ClientSocket;
-import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.TestInbound;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
@@ -31,13 +31,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HttpConnectionTest {
     private static final Timeouts TIMEOUTS =
             new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ofSeconds(4));
-    private static final int BODY_BYTES_MAX = 100;
+    private static final int BODY_BYTES_MAX = 10_000;
 
     private final List<String> received = new ArrayList<>();
     /** What {@code /wait} answers. */
     private final CompletableFuture<Answer> later = new CompletableFuture<>();
 
-    private final RequestMemory memory = new RequestMemory(150);
+    private final TestInbound inbound = new TestInbound(1 << 20, 1 << 20);
     private EmbeddedChannel channel;
 
     @BeforeEach
@@ -54,7 +54,7 @@ class HttpConnectionTest {
                                 .setMaxInitialLineLength(200)
                                 .setMaxHeaderSize(500)),
                         new HttpConnection(
-                                new ClientSocket(one, new UserConnections(), memory),
+                                new ClientSocket(one, new UserConnections(), inbound.memory),
                                 this::open,
                                 TIMEOUTS,
                                 Runnable::run));
@@ -144,9 +144,9 @@ class HttpConnectionTest {
 
     @Test
     void shouldRefuseTooLargeBodiesAndGoOn() {
-        assertThat(send("POST /a HTTP/1.1\r\nContent-Length: 101\r\n\r\n")).isEmpty();
-        assertThat(send("x".repeat(101))).startsWith("HTTP/1.1 413");
-        assertThat(send("POST /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n65\r\n" + "x".repeat(101)
+        assertThat(send("POST /a HTTP/1.1\r\nContent-Length: 10001\r\n\r\n")).isEmpty();
+        assertThat(send("x".repeat(10_001))).startsWith("HTTP/1.1 413");
+        assertThat(send("POST /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n2711\r\n" + "x".repeat(10_001)
                         + "\r\n0\r\n\r\n"))
                 .startsWith("HTTP/1.1 413");
         assertThat(send("GET /b HTTP/1.1\r\n\r\n")).contains("answer to /b");
@@ -163,20 +163,19 @@ class HttpConnectionTest {
     @Test
     void shouldLimitTheBodiesOfAllConnections() {
         EmbeddedChannel other = connection();
-        assertThat(send("POST /a HTTP/1.1\r\nContent-Length: 100\r\n\r\n" + "x".repeat(99)))
-                .isEmpty();
-        String request = "POST /b HTTP/1.1\r\nContent-Length: 60\r\n\r\n" + "y".repeat(60);
+        Runnable release = inbound.exhaustRequests();
+        String allButOneByte = "POST /a HTTP/1.1\r\nContent-Length: 9000\r\n\r\n" + "x".repeat(8_999);
 
-        assertThat(send(other, request)).startsWith("HTTP/1.1 503").contains("Retry-After: 1");
+        assertThat(send(allButOneByte + "x")).isEmpty();
+        assertThat(send(other, "POST /login HTTP/1.1\r\nContent-Length: 2\r\n\r\nme"))
+                .contains("answer to /login");
 
-        assertThat(send("x")).contains("answer to /a");
-        assertThat(send(other, request)).contains("answer to /b");
+        release.run();
+        assertThat(read(channel)).contains("answer to /a");
         // A client that goes away gives its memory back.
-        assertThat(send("POST /a HTTP/1.1\r\nContent-Length: 100\r\n\r\n" + "x".repeat(99)))
-                .isEmpty();
-        channel.close();
-        assertThat(send(other, request)).contains("answer to /b");
+        assertThat(send(other, allButOneByte)).isEmpty();
         other.finishAndReleaseAll();
+        assertThat(inbound.used()).isZero();
     }
 
     @Test
@@ -213,7 +212,10 @@ class HttpConnectionTest {
         pass(Duration.ofMillis(2900));
         assertThat(channel.isOpen()).isTrue();
         send("2");
-        pass(Duration.ofMillis(200));
+        pass(Duration.ofHours(1));
+        assertThat(channel.isOpen()).as("a body has no deadline").isTrue();
+        inbound.pass(Duration.ofSeconds(31));
+        channel.runPendingTasks();
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -246,13 +248,12 @@ class HttpConnectionTest {
     @Test
     void shouldLimitDecompressedBodies() throws IOException {
         assertThat(sendGzip(gzip("x".repeat(BODY_BYTES_MAX + 1)))).startsWith("HTTP/1.1 413");
-        EmbeddedChannel other = connection();
-        send(other, "POST /b HTTP/1.1\r\nContent-Length: 100\r\n\r\n" + "x".repeat(99));
-        assertThat(sendGzip(gzip("x".repeat(60)))).startsWith("HTTP/1.1 503");
-        other.finishAndReleaseAll();
+        Runnable release = inbound.exhaustRequests();
+        assertThat(sendGzip(gzip("x".repeat(6_000)))).startsWith("HTTP/1.1 503");
+        release.run();
 
         assertThat(received).isEmpty();
-        assertThat(memory.used()).isZero();
+        assertThat(inbound.used()).isZero();
     }
 
     @Test

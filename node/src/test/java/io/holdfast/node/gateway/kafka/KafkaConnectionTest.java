@@ -78,7 +78,7 @@ class KafkaConnectionTest {
         channel.writeInbound(both); // the first fails here, which closes the connection
         channel.runPendingTasks();
         assertThat(channel.isOpen()).isFalse();
-        assertThat(node.memory.used()).isZero();
+        assertThat(node.inbound.used()).isZero();
     }
 
     @ParameterizedTest

@@ -84,7 +84,7 @@ class NatsConnectionTest {
     @AfterEach
     void releaseEverything() {
         clients.forEach(client -> client.channel.finishAndReleaseAll());
-        assertThat(node.memory.used()).isZero();
+        assertThat(node.inbound.used()).isZero();
     }
 
     @Test
@@ -171,9 +171,9 @@ class NatsConnectionTest {
         String half = "x".repeat(25_000);
 
         client.say("SUB a 1|PUB a 2|x");
-        assertThat(node.memory.used()).isZero();
+        assertThat(node.inbound.used()).isZero();
         assertThat(client.say("y|PUB a 50000|" + half)).isEqualTo("MSG a 1 2|xy|");
-        assertThat(node.memory.used()).isGreaterThan(50_000);
+        assertThat(node.inbound.used()).isBetween(25_000L, 26_000L);
         assertThat(client.say(half + "|PING|")).isEqualTo("MSG a 1 50000|" + half + half + "|PONG|");
     }
 

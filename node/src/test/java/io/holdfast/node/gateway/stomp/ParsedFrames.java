@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.stomp;
 
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ record ParsedFrames(List<Frame> frames, String error) {
 
     /** @param pieces the sizes in which the bytes arrive */
     static ParsedFrames of(byte[] input, StompVersion version, IntSupplier pieces) {
-        FrameParser parser = new FrameParser(bytes -> {});
+        ByteBuf passed = Unpooled.buffer();
+        FrameParser parser = new FrameParser(passed::writeBytes);
         parser.connected(version, BODY_BYTES_MAX);
         List<Frame> frames = new ArrayList<>();
         ByteBuf arrived = Unpooled.wrappedBuffer(input);
@@ -29,7 +31,9 @@ record ParsedFrames(List<Frame> frames, String error) {
                 end = Math.min(input.length, end + pieces.getAsInt());
                 arrived.writerIndex(end);
                 for (Frame frame = parser.read(arrived); frame != null; frame = parser.read(arrived)) {
-                    frames.add(frame);
+                    ByteString body = ByteString.copyFrom(passed.nioBuffer()).concat(frame.body());
+                    frames.add(new Frame(frame.command(), frame.headers(), body));
+                    passed.clear();
                 }
             }
         } catch (StompError e) {

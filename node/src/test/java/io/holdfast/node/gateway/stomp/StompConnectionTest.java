@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.broker.BrokerSession.Published;
 import io.holdfast.node.broker.Declarations.Declared;
 import io.holdfast.node.gateway.ContentMemory;
@@ -41,7 +42,7 @@ class StompConnectionTest {
 
     private final EmbeddedGateways node = new EmbeddedGateways(false);
     private final ScriptedBroker broker = new ScriptedBroker();
-    private final ContentMemory memory = new ContentMemory(MEMORY_BYTES);
+    private final ContentMemory memory = new ContentMemory(MemoryShare.of(MEMORY_BYTES));
     private final GatewayMetrics metrics = GatewayMetrics.of(new MetricRegistry(), "stomp");
     private final List<String> namespaces = new ArrayList<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -70,7 +71,7 @@ class StompConnectionTest {
         channel.finishAndReleaseAll();
         assertThat(List.of(
                         memory.used(),
-                        node.memory.used(),
+                        node.inbound.memory.uploads().used(),
                         metrics.connections().getCount(),
                         metrics.consumers().getCount()))
                 .containsOnly(0L);
@@ -340,7 +341,23 @@ class StompConnectionTest {
         assertThat(memory.used()).isZero();
         broker.publishes.get(0).complete(Published.STORED);
 
-        assertThat(say("SEND|destination:/topic/a||" + piece.repeat(6))).startsWith("ERROR|message:resource_error|");
+        say("SEND|destination:/topic/a||" + piece.repeat(6));
+        assertThat(node.inbound.used()).isEqualTo(6L * piece.length());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"content-length:10000|", "''"})
+    void shouldLetAWholeMessageWaitForMemoryButNotALogin(String length) {
+        Runnable release = node.inbound.exhaustRequests();
+        connect();
+
+        assertThat(say("SEND|destination:/topic/a|" + length + "|" + "x".repeat(10_000) + "^"))
+                .isEmpty();
+        assertThat(broker.publishes).isEmpty();
+
+        release.run();
+        assertThat(read()).isEmpty();
+        assertThat(broker.publishes).hasSize(1);
     }
 
     @Test

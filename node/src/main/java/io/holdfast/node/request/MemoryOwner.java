@@ -1,0 +1,17 @@
+package io.holdfast.node.request;
+
+/**
+ * Whose memory a client uses: that of its user, or without a user that of its port.
+ *
+ * @param user empty for a port
+ * @param port 0 for a user
+ */
+public record MemoryOwner(String user, int port) {
+    public static MemoryOwner of(Principal sender, int port) {
+        return sender.kind() == Principal.Kind.USER ? new MemoryOwner(sender.name(), 0) : new MemoryOwner("", port);
+    }
+
+    boolean isUser() {
+        return !user.isEmpty();
+    }
+}
