@@ -98,9 +98,10 @@ final class NodeFoundation {
                 config.advertised().gateways());
         InboundMemory inbound =
                 InboundMemory.of(memory, config.limits().nodeBytesInFlightMax(), Timer.of(threads.timer));
-        server = steps.started("api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, inbound));
-        gatewayPorts =
-                new GatewayPorts(config, tls == null ? null : tls.forGateways(), server.userConnections(), inbound);
+        server = steps.started(
+                "api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, inbound, responses));
+        gatewayPorts = new GatewayPorts(
+                config, tls == null ? null : tls.forGateways(), server.userConnections(), inbound, responses);
         http = config.httpPort() == 0
                 ? null
                 : steps.started("http", new HttpServer(gatewayPorts, figures, registry, notReady, threads.requests));

@@ -43,6 +43,8 @@ public enum MemoryUse {
     /** Records in open requests to the endpoints of push groups. */
     PUSH(MemoryKind.HEAP, 2, 20),
 
+    /** Buffers for reads of the log, while they are kept for the next read. */
+    SLICE_BUFFERS(MemoryKind.HEAP, 0, 10),
     /** Records that queue groups have read. */
     RECORD_CACHE(MemoryKind.HEAP, 2, 20),
 

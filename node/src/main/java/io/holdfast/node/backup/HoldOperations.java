@@ -121,7 +121,7 @@ final class HoldOperations implements AutoCloseable {
                 .run(
                         context,
                         partition,
-                        () -> reads.read(partition, read, context.deadlineNanos())
+                        () -> reads.read(context, partition, read)
                                 .thenApply(batches -> ReadHeldResponse.newBuilder()
                                         .setResponse(batches)
                                         .build()),

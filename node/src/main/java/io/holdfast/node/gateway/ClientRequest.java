@@ -14,4 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param sent completes when the socket has taken the response; never if there is none, or the connection closes before
  */
 public record ClientRequest(
-        ByteBuf bytes, int size, CompletableFuture<@Nullable ByteBuf> response, CompletableFuture<Void> sent) {}
+        ByteBuf bytes,
+        int size,
+        CompletableFuture<@Nullable ByteBuf> response,
+        CompletableFuture<Void> sent,
+        PendingResponse memory) {}

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Caller;
@@ -12,6 +13,9 @@ import io.holdfast.node.request.UploadMemory;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.Outlet;
+import io.holdfast.node.response.Recipient;
+import io.holdfast.node.response.ResponseBudget;
+import io.holdfast.node.response.ResponseSlot;
 import io.holdfast.node.server.SocketOutlet;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -19,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +31,20 @@ import org.jspecify.annotations.Nullable;
 public final class ClientSocket {
     private final Channel channel;
     private final SocketOutlet outlet;
+    private final Recipient recipient;
+    private final Supplier<PendingResponse> jsonResponse = Suppliers.memoize(this::newJsonResponse);
     private final UserConnections.Connection counted;
     private final InboundMemory memory;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile String address = "";
 
-    public ClientSocket(Channel channel, UserConnections users, InboundMemory memory) {
+    public ClientSocket(Channel channel, UserConnections users, InboundMemory memory, ResponseBudget responses) {
         this.channel = channel;
         this.outlet = new SocketOutlet(channel);
         channel.pipeline().addFirst(outlet);
         this.counted = users.opened();
+        int port = channel.localAddress() instanceof InetSocketAddress own ? own.getPort() : 0;
+        this.recipient = responses.recipient(() -> port + "/" + lastUser().name());
         this.memory = memory;
         channel.closeFuture().addListener(done -> {
             counted.closed();
@@ -45,6 +54,27 @@ public final class ClientSocket {
 
     public Channel channel() {
         return channel;
+    }
+
+    /** The memory of the response to one request. The caller closes it. */
+    PendingResponse newResponse() {
+        return new PendingResponse(this, new ResponseSlot(recipient, 1));
+    }
+
+    /** The memory of the next response, in a protocol that answers one request at a time with JSON. */
+    public PendingResponse jsonResponse() {
+        return jsonResponse.get();
+    }
+
+    private PendingResponse newJsonResponse() {
+        ResponseSlot slot = new ResponseSlot(recipient, 2); // a record and its text
+        closed.thenRun(slot::close);
+        return new PendingResponse(this, slot);
+    }
+
+    /** How many bytes the kernel has taken. On the event loop. */
+    public long sentBytes() {
+        return outlet.measure();
     }
 
     public Outlet outlet() {

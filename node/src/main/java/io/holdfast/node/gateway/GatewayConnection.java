@@ -263,7 +263,11 @@ public final class GatewayConnection {
         @Override
         public void receive(ByteBuf bytes, RequestMemory.Request held) {
             ClientRequest request = new ClientRequest(
-                    bytes, bytes.readableBytes(), new CompletableFuture<>(), new CompletableFuture<>());
+                    bytes,
+                    bytes.readableBytes(),
+                    new CompletableFuture<>(),
+                    new CompletableFuture<>(),
+                    socket.newResponse());
             unanswered.add(request);
             unansweredBytes += request.size();
             Runnable task = () -> run(request);
@@ -272,6 +276,7 @@ public final class GatewayConnection {
             }
             request.response().whenComplete((response, failure) -> {
                 held.end();
+                request.memory().closeAfter(request.sent(), response == null ? 0 : response.writerIndex());
                 WakeUps.wake(sendSoon);
             });
         }

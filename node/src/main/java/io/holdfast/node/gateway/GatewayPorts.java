@@ -4,6 +4,7 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.response.ResponseBudget;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -17,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  * @param users counts their connections
  * @param memory for the requests of all connections
  */
-public record GatewayPorts(NodeConfig config, @Nullable SslContext tls, UserConnections users, InboundMemory memory) {
+public record GatewayPorts(
+        NodeConfig config,
+        @Nullable SslContext tls,
+        UserConnections users,
+        InboundMemory memory,
+        ResponseBudget responses) {
     /**
      * Starts to listen.
      *
@@ -32,6 +38,6 @@ public record GatewayPorts(NodeConfig config, @Nullable SslContext tls, UserConn
 
     /** Call it once for each connection. */
     public ClientSocket socket(Channel channel) {
-        return new ClientSocket(channel, users, memory);
+        return new ClientSocket(channel, users, memory, responses);
     }
 }

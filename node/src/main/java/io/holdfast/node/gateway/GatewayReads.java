@@ -1,15 +1,20 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.gateway.ReadAhead.Position;
 import io.holdfast.node.log.BatchReader;
 import io.holdfast.node.log.Isolation;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.Grant;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadFormat;
@@ -18,6 +23,7 @@ import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Reads batches for gateways, from the local replica into the memory of their response. A read that needs more than the local disk, such as
@@ -48,15 +54,61 @@ final class GatewayReads {
         int aheadMax = AHEAD_BYTES_MAX / Math.max(limits.readBytesMax(), limits.batchBytesMax());
         this.operations = operations;
         this.reader = new BatchReader(node.state(), limits, node.metrics());
-        this.buffers = ResponseBuffers.ofNode(node.metrics().responseBufferBytes);
+        this.buffers = ResponseBuffers.ofNode(
+                node.metrics().responseBufferBytes, node.memory().share(MemoryUse.READ_BUFFERS));
         this.ahead = new ReadAhead(aheadMax, buffers, node.executor(), node.timer());
     }
 
-    ResponseMemory newMemory() {
-        return new ResponseMemory(buffers);
+    /** See {@link LedPartitions#withMemory}. */
+    <T> CompletableFuture<T> withMemory(
+            RequestContext context,
+            long bytesMax,
+            long waitNanos,
+            Function<ResponseMemory, CompletableFuture<T>> reads) {
+        return context.allowance()
+                .read(
+                        bytesMax,
+                        waitNanos,
+                        context.cancelled(),
+                        grant -> fill(new ResponseMemory(buffers, grant, grant.bytes() >= bytesMax), reads))
+                .exceptionallyCompose(failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OVERLOADED
+                        ? fill(new ResponseMemory(buffers, Grant.upTo(0), false), reads)
+                        : CompletableFuture.failedFuture(failure));
     }
 
+    private static <T> CompletableFuture<T> fill(
+            ResponseMemory memory, Function<ResponseMemory, CompletableFuture<T>> reads) {
+        return CompletableFuture.completedFuture(memory) // so that an exception is one of the future
+                .thenCompose(reads)
+                .thenApply(result -> {
+                    memory.finish();
+                    return result;
+                })
+                .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        memory.close();
+                    }
+                });
+    }
+
+    /** Finds nothing if the next batch does not fit into the memory. */
     CompletableFuture<StoredBatches> read(Read read, ResponseMemory memory) {
+        return readOrTakeAhead(read, memory)
+                .thenApply(found -> {
+                    memory.added(found.bytes().remaining());
+                    return found;
+                })
+                .exceptionallyCompose(failure -> {
+                    long needed = AcquireTerms.neededBytes(failure);
+                    if (needed == 0) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    memory.leftOut(needed);
+                    return CompletableFuture.completedFuture(new StoredBatches(ByteBuffer.allocate(0), read.offset));
+                });
+    }
+
+    private CompletableFuture<StoredBatches> readOrTakeAhead(Read read, ResponseMemory memory) {
         PartitionReplica replica = read.replica;
         // Only the API's call applies the user's limits. Records before the start are deleted, even if they were read
         // ahead.
@@ -85,7 +137,7 @@ final class GatewayReads {
             return CompletableFuture.completedFuture(
                     local(read.replica, read.offset, read.bytesMax, read.isolation, memory));
         } catch (Refusal e) { // the call retries, asks other replicas, or gives the same refusal
-            return call(read, memory);
+            return AcquireTerms.neededBytes(e) > 0 ? CompletableFuture.failedFuture(e) : call(read, memory);
         }
     }
 
@@ -107,7 +159,10 @@ final class GatewayReads {
                 .setUncommitted(read.isolation == Isolation.UNCOMMITTED)
                 .build();
         return operations
-                .call(read.context, LogServiceGrpc.getReadMethod(), request)
+                .call(
+                        read.context.withAllowance(Grant.upTo(memory.bytesLeft())),
+                        LogServiceGrpc.getReadMethod(),
+                        request)
                 .thenApply(found -> {
                     ByteBuffer bytes = memory.take(found.getBatches().size());
                     found.getBatches().copyTo(bytes);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +50,13 @@ public final class LedPartitions {
         this.searches = MoreExecutors.newSequentialExecutor(node.executor());
     }
 
-    /** For the records of one response. */
-    public ResponseMemory newMemory() {
-        return reads.get().newMemory();
+    /**
+     * Runs the reads for one response when there is memory, and again with more if no batch has fitted. If the wait ends first, it runs them
+     * with no bytes left. It closes the memory of all runs but the one whose result it returns.
+     */
+    public <T> CompletableFuture<T> withMemory(
+            RequestContext context, long bytesMax, long waitNanos, Function<ResponseMemory, CompletableFuture<T>> run) {
+        return reads.get().withMemory(context, bytesMax, waitNanos, run);
     }
 
     /** @throws Refusal if the caller may not read the topic, or there is no such topic */

@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.response.Grant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ final class ReadAhead {
     /** Starts a read on the executor, unless too many are kept. */
     synchronized void start(Position position, int bytesMax, Function<ResponseMemory, StoredBatches> read) {
         if (reads.size() < readsMax && !reads.containsKey(position)) {
-            ResponseMemory memory = new ResponseMemory(buffers);
+            ResponseMemory memory = new ResponseMemory(buffers, Grant.upTo(bytesMax), false);
             CompletableFuture<StoredBatches> result = CompletableFuture.supplyAsync(() -> read.apply(memory), executor);
             Future<?> expiry = timer.schedule(() -> forget(position), KEEP_MS, TimeUnit.MILLISECONDS);
             reads.put(position, new Read(bytesMax, result, memory, expiry));

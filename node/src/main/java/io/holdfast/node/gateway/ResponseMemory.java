@@ -1,6 +1,8 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.node.gateway.ResponseBuffers.Block;
+import io.holdfast.node.response.Grant;
 import io.holdfast.storage.log.ReadMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
@@ -19,8 +21,51 @@ public final class ResponseMemory implements ReadMemory, AutoCloseable {
     /** The position of each is the start of its free part. */
     private final List<Block> blocks = new ArrayList<>();
 
-    ResponseMemory(ResponseBuffers buffers) {
+    private final Grant grant;
+    private final boolean isAmple;
+    private long recordBytes;
+
+    /** The smallest batch that was left out; 0 if none was. */
+    private long leftOutBytes;
+
+    /** @param isAmple whether any batch may exceed the grant if there is memory, and not only the first */
+    ResponseMemory(ResponseBuffers buffers, Grant grant, boolean isAmple) {
         this.buffers = buffers;
+        this.grant = grant;
+        this.isAmple = isAmple;
+    }
+
+    /** False if the wait for memory has ended without any. */
+    public boolean hasGrant() {
+        return grant.bytes() > 0;
+    }
+
+    /** How many more bytes of records the response may have. */
+    public long bytesLeft() {
+        return grant.bytes() - recordBytes;
+    }
+
+    @Override
+    public void admit(int batchBytes) {
+        if (batchBytes > bytesLeft() && !((isAmple || recordBytes == 0) && grant.tryGrow(recordBytes + batchBytes))) {
+            throw AcquireTerms.needs(batchBytes);
+        }
+    }
+
+    void added(int batchBytes) {
+        recordBytes += batchBytes;
+    }
+
+    void leftOut(long batchBytes) {
+        leftOutBytes = leftOutBytes == 0 ? batchBytes : Math.min(leftOutBytes, batchBytes);
+    }
+
+    /** @throws io.holdfast.consensus.Refusal as {@link Grant#need}, if there were records and none has fitted */
+    void finish() {
+        if (recordBytes == 0 && leftOutBytes > 0) {
+            throw AcquireTerms.needs(leftOutBytes);
+        }
+        grant.keep(recordBytes, 0);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadLastValuesRequest;
@@ -22,13 +23,16 @@ import java.util.concurrent.CompletableFuture;
 final class LastValueReads {
     private final NodeContext node;
     private final Reads reads;
+    private final LargeRecords large = new LargeRecords();
 
     LastValueReads(NodeContext node, Reads reads) {
         this.node = node;
         this.reads = reads;
     }
 
-    CompletableFuture<ReadLastValuesResponse> read(GroupId group, ReadLastValuesRequest request, long deadline) {
+    CompletableFuture<ReadLastValuesResponse> read(
+            RequestContext context, GroupId group, ReadLastValuesRequest request) {
+        long deadline = context.deadlineNanos();
         SubjectSelection selection =
                 reads.selection(group, request.getSubjectsCount() == 0 ? List.of(">") : request.getSubjectsList());
         Position token = request.getPageToken().isEmpty() ? null : LastValuesToken.parse(group, request.getPageToken());
@@ -41,15 +45,22 @@ final class LastValueReads {
         } else {
             fresh = CompletableFuture.completedFuture(null);
         }
-        return fresh.thenApplyAsync(
-                ok -> {
+        int bytesMax = Reads.bytesMax(node.config().limits());
+        return fresh.thenComposeAsync(
+                ok -> context.withMemory(bytesMax, grant -> {
                     reads.checkInUse(group, replica);
                     Position from = token == null ? first(request, replica.stableOffset()) : token;
                     if (from.asOf() > replica.stableOffset()) {
                         throw LastValuesToken.invalid();
                     }
-                    return page(group, replica, request, selection, from);
-                },
+                    ReadLastValuesResponse page = large.read(
+                            List.of(group, from.asOf(), request.hashCode()),
+                            grant,
+                            () -> page(group, replica, request, selection, from, Math.min(bytesMax, grant.bytes())),
+                            ReadLastValuesResponse::getRecordsList);
+                    grant.keep(page.getSerializedSize(), page.getRecordsCount());
+                    return CompletableFuture.completedFuture(page);
+                }),
                 node.executor());
     }
 
@@ -65,16 +76,12 @@ final class LastValueReads {
             PartitionReplica replica,
             ReadLastValuesRequest request,
             SubjectSelection selection,
-            Position from) {
+            Position from,
+            long bytesMax) {
         int recordsMax = Page.size(Math.max(0, request.getPageSize()));
         TopicRow topic = node.state().image().topic(group.topicId());
         LastValues.Page page = replica.subjects()
-                .lastValues(
-                        selection,
-                        from,
-                        recordsMax,
-                        Reads.bytesMax(node.config().limits()),
-                        topic != null && SubjectHomes.storesSubjects(topic));
+                .lastValues(selection, from, recordsMax, bytesMax, topic != null && SubjectHomes.storesSubjects(topic));
         ReadLastValuesResponse.Builder response =
                 ReadLastValuesResponse.newBuilder().setNextOffset(from.asOf());
         for (FoundRecord found : page.records()) {

@@ -80,7 +80,7 @@ public final class LogOperations {
                 .unary(LogServiceGrpc.getReadMethod(), this::read)
                 .streaming(
                         LogServiceGrpc.getReadStreamMethod(),
-                        (context, to) -> new ReadStreamCall(to, node, reads, context.acceptsAnyReplica()))
+                        (context, to) -> new ReadStreamCall(to, node, reads, context))
                 .unary(LogServiceGrpc.getReadLastValuesMethod(), this::readLastValues)
                 .unary(LogServiceGrpc.getLookupOffsetsMethod(), this::lookupOffsets)
                 .build();
@@ -158,14 +158,17 @@ public final class LogOperations {
                 context,
                 group,
                 request.getConsistency().hasAny(),
-                () -> reads.read(group, request, context.deadlineNanos()),
-                leader -> LogServiceGrpc.newFutureStub(leader).read(request));
+                () -> reads.read(context, group, request),
+                leader -> RemoteReads.read(context, leader, request, reads.bytesMax(request)));
         CompletableFuture<ReadResponse> answer = intact.orElsewhere(
                 read,
                 context,
                 group,
-                (to, consistency) -> LogServiceGrpc.newFutureStub(to)
-                        .read(request.toBuilder().setConsistency(consistency).build()));
+                (to, consistency) -> RemoteReads.read(
+                        context,
+                        to,
+                        request.toBuilder().setConsistency(consistency).build(),
+                        reads.bytesMax(request)));
         return request.getSubjectsCount() == 0 || node.state().image().supports(FeatureLevel.SECOND)
                 ? answer
                 : answer.thenApply(all -> matching(all, reads.selection(group, request.getSubjectsList())));
@@ -184,19 +187,22 @@ public final class LogOperations {
     private CompletableFuture<ReadLastValuesResponse> readLastValues(
             RequestContext context, ReadLastValuesRequest request) {
         GroupId group = node.state().group(request.getPartition());
+        int bytesMax = Reads.bytesMax(node.config().limits());
         CompletableFuture<ReadLastValuesResponse> read = onReplica(
                 context,
                 group,
                 request.getConsistency().hasAny(),
-                () -> lastValues.read(group, request, context.deadlineNanos()),
-                leader -> LogServiceGrpc.newFutureStub(leader).readLastValues(request));
+                () -> lastValues.read(context, group, request),
+                leader -> RemoteReads.lastValues(context, leader, request, bytesMax));
         return intact.orElsewhere(
                 read,
                 context,
                 group,
-                (to, consistency) -> LogServiceGrpc.newFutureStub(to)
-                        .readLastValues(
-                                request.toBuilder().setConsistency(consistency).build()));
+                (to, consistency) -> RemoteReads.lastValues(
+                        context,
+                        to,
+                        request.toBuilder().setConsistency(consistency).build(),
+                        bytesMax));
     }
 
     private CompletableFuture<LookupOffsetsResponse> lookupOffsets(

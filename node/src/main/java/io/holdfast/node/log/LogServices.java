@@ -21,8 +21,7 @@ public final class LogServices {
     /** @param isDiskFull whether the node must refuse new records */
     public LogServices(NodeContext node, TransactionGate transactions, BooleanSupplier isDiskFull) {
         appends = new AppendValidator(node.state(), node.config().limits(), node.metrics(), isDiskFull);
-        reads = new Reads(
-                node.state(), node.headers(), node.config().limits(), node.metrics(), node.executor(), node.timer());
+        reads = new Reads(node);
         operations = new LogOperations(node, appends, reads, transactions);
         node.api().add(operations.service());
         node.api().add(new BackupOperations(node, appends).service());

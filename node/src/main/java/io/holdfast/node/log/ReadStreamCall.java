@@ -6,15 +6,20 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
+import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.record.RecordBatch;
+import io.holdfast.storage.log.ReadMemory;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamRequest;
 import io.holdfast.v1.ReadStreamResponse;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +45,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private final ResponseStream<ReadStreamResponse> to;
     private final NodeContext node;
     private final Reads reads;
-    private final boolean acceptsAnyReplica;
+    private final RequestContext context;
     private final AtomicBoolean stepQueued = new AtomicBoolean();
     private final AtomicBoolean waiting = new AtomicBoolean();
 
@@ -52,6 +57,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private long byteCredit;
     private long sentNanos = System.nanoTime();
     private boolean hasReachedEnd;
+    private boolean awaitsMemory;
 
     private static final class Open {
         final GroupId group;
@@ -75,11 +81,11 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         }
     }
 
-    ReadStreamCall(ResponseStream<ReadStreamResponse> to, NodeContext node, Reads reads, boolean acceptsAnyReplica) {
+    ReadStreamCall(ResponseStream<ReadStreamResponse> to, NodeContext node, Reads reads, RequestContext context) {
         this.to = to;
         this.node = node;
         this.reads = reads;
-        this.acceptsAnyReplica = acceptsAnyReplica;
+        this.context = context;
         node.metrics().readStreams.inc();
         to.bufferUpTo(READY_BYTES);
         to.onReady(this::wake);
@@ -107,7 +113,8 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         opening = true;
         reads.checkFilters(request);
         GroupId group = node.state().group(request.getPartition());
-        PartitionReplica replica = acceptsAnyReplica ? AnyReplica.local(node.state(), group) : reads.replica(group);
+        PartitionReplica replica =
+                context.acceptsAnyReplica() ? AnyReplica.local(node.state(), group) : reads.replica(group);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_TIMEOUT_SECONDS);
         reads.fresh(replica, request.getConsistency(), deadline).whenComplete((ok, failure) -> {
             if (failure != null) {
@@ -146,7 +153,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
 
     private synchronized void step() {
         Open read = open;
-        if (read == null || closed) {
+        if (read == null || closed || awaitsMemory) {
             return;
         }
         try {
@@ -163,12 +170,27 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                 if (read.isolation().end(read.replica) <= read.offset) {
                     if (read.replica.highWatermark() < read.offset) {
                         // The offset is out of range; this call reports it.
-                        reads.slice(read.group, read.replica, read.request, read.offset);
+                        reads.slice(
+                                read.group, read.replica, read.request, read.offset, ReadMemory.FRESH, Grant.UNLIMITED);
                     }
                     waitForMore(read);
                     return;
                 }
-                sendSlice(read);
+                CompletableFuture<Void> sent = context.allowance()
+                        .read(
+                                Math.min(byteCredit, reads.bytesMax(read.request)),
+                                ReadAllowance.WAIT_NANOS_UNLIMITED,
+                                context.cancelled(),
+                                grant -> {
+                                    sendSlice(read, grant);
+                                    return CompletableFuture.completedFuture(null);
+                                });
+                if (!sent.isDone()) {
+                    awaitsMemory = true;
+                    sent.whenComplete((ok, failure) -> continueAfterWait(failure));
+                    return;
+                }
+                sent.join();
                 if (read.request.getSubjectsCount() > 0) {
                     break; // a search is the work of many slices
                 }
@@ -176,6 +198,15 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
             wake();
         } catch (RuntimeException e) {
             fail(e);
+        }
+    }
+
+    private synchronized void continueAfterWait(@Nullable Throwable failure) {
+        awaitsMemory = false;
+        if (failure == null) {
+            wake();
+        } else {
+            fail(failure);
         }
     }
 
@@ -188,14 +219,18 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         }
     }
 
-    private void sendSlice(Open read) {
+    private synchronized void sendSlice(Open read, Grant grant) {
+        if (closed) {
+            return;
+        }
+        reads.checkInUse(read.group, read.replica);
         long asked = read.request.getBytesMax() <= 0 ? SLICE_BYTES : read.request.getBytesMax();
         ReadRequest bounded = read.request.toBuilder()
                 .setBytesMax(Math.min(byteCredit, asked))
                 .setRecordsMax((int) Math.min(recordCredit, Integer.MAX_VALUE))
                 .build();
         try (SliceMemory.Lease memory = reads.sliceMemory().lease()) {
-            ReadResponse response = reads.slice(read.group, read.replica, bounded, read.offset, memory);
+            ReadResponse response = reads.slice(read.group, read.replica, bounded, read.offset, memory, grant);
             long from = read.offset;
             read.offset = response.getNextOffset();
             if (read.request.getSubjectsCount() == 0 || response.getRecordsCount() > 0) {
@@ -207,7 +242,8 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
             sentNanos = System.nanoTime();
             hasReachedEnd |= read.offset >= response.getHighWatermark();
             // The response is encoded when this call returns.
-            to.send(ReadStreamResponse.newBuilder().setResponse(response).build());
+            grant.send(() -> to.send(
+                    ReadStreamResponse.newBuilder().setResponse(response).build()));
         }
     }
 
@@ -246,11 +282,11 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     }
 
     /**
-     * Sends an empty response if the stream waits at the end of the log, so that the client can distinguish this from a lost connection.
+     * Sends an empty response if the stream waits for records or memory, so that the client can distinguish this from a lost connection.
      */
     private synchronized void signOfLife() {
         Open read = open;
-        if (read == null || closed || !waiting.get()) {
+        if (read == null || closed || !(waiting.get() || awaitsMemory)) {
             return;
         }
         try {

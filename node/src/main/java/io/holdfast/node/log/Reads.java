@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.subject.SubjectSelection;
@@ -11,8 +12,11 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.request.Headers;
+import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
+import io.holdfast.node.response.Grant;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.ReadMemory;
@@ -22,6 +26,7 @@ import io.holdfast.v1.ReadFormat;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +44,9 @@ public final class Reads {
     /** Memory for one slice: its bytes, and the frame headers between them. */
     private static final int SLICE_MEMORY_BYTES = BYTES_DEFAULT + ReadMemory.SPARE_BYTES;
 
+    /** A record of the API can be this much larger than its batch. */
+    private static final long RECORD_FIELDS_BYTES = 4 << 10;
+
     private final ClusterState state;
     private final Headers headers;
     private final Limits limits;
@@ -46,23 +54,21 @@ public final class Reads {
     private final BatchReader batches;
     private final Executor executor;
     private final ScheduledExecutorService timer;
-    private final SliceMemory sliceMemory =
-            new SliceMemory(SLICE_MEMORY_BYTES, 2 * Runtime.getRuntime().availableProcessors());
+    private final SliceMemory sliceMemory;
+    private final LargeRecords large = new LargeRecords();
 
-    public Reads(
-            ClusterState state,
-            Headers headers,
-            Limits limits,
-            NodeMetrics metrics,
-            Executor executor,
-            ScheduledExecutorService timer) {
-        this.state = state;
-        this.headers = headers;
-        this.limits = limits;
-        this.metrics = metrics;
+    Reads(NodeContext node) {
+        this.state = node.state();
+        this.headers = node.headers();
+        this.limits = node.config().limits();
+        this.metrics = node.metrics();
         this.batches = new BatchReader(state, limits, metrics);
-        this.executor = executor;
-        this.timer = timer;
+        this.executor = node.executor();
+        this.timer = node.timer();
+        this.sliceMemory = new SliceMemory(
+                SLICE_MEMORY_BYTES,
+                2 * Runtime.getRuntime().availableProcessors(),
+                node.memory().share(MemoryUse.SLICE_BUFFERS));
     }
 
     SliceMemory sliceMemory() {
@@ -237,7 +243,8 @@ public final class Reads {
     /**
      * One unary read: waits for the required freshness, determines the offset, waits for records if the request asks for that, and reads.
      */
-    public CompletableFuture<ReadResponse> read(GroupId group, ReadRequest request, long deadline) {
+    public CompletableFuture<ReadResponse> read(RequestContext context, GroupId group, ReadRequest request) {
+        long deadline = context.deadlineNanos();
         PartitionReplica replica = replica(group);
         return fresh(replica, request.getConsistency(), deadline).thenCompose(ok -> {
             Isolation isolation = Isolation.of(request.getUncommitted());
@@ -246,22 +253,23 @@ public final class Reads {
                     + request.getWait().getNanos();
             long until = request.hasUntilOffset() ? request.getUntilOffset() : Long.MAX_VALUE;
             if (waitNanos <= 0 || offset >= until) {
-                return CompletableFuture.completedFuture(slice(group, replica, request, offset));
+                return slice(context, group, replica, request, offset);
             }
             if (offset > replica.highWatermark()) {
-                return CompletableFuture.completedFuture(
-                        slice(group, replica, request, offset)); // the offset is out of range; this call reports it
+                return slice(
+                        context, group, replica, request, offset); // the offset is out of range; this call reports it
             }
             // Answers shortly before the caller's deadline.
             long wakeAt = Math.min(System.nanoTime() + waitNanos, deadline - TimeUnit.MILLISECONDS.toNanos(20));
             CompletableFuture<ReadResponse> result = new CompletableFuture<>();
-            waitForRecords(group, replica, request, offset, wakeAt, result);
+            waitForRecords(context, group, replica, request, offset, wakeAt, result);
             return result;
         });
     }
 
     /** A read with filters continues to wait while only other records arrive. */
     private void waitForRecords(
+            RequestContext context,
             GroupId group,
             PartitionReplica replica,
             ReadRequest request,
@@ -269,15 +277,14 @@ public final class Reads {
             long wakeAt,
             CompletableFuture<ReadResponse> result) {
         readable(replica, Isolation.of(request.getUncommitted()), offset, wakeAt)
-                .thenAccept(there -> {
-                    checkInUse(group, replica);
-                    ReadResponse response = slice(group, replica, request, offset);
+                .thenCompose(there -> slice(context, group, replica, request, offset))
+                .thenAccept(response -> {
                     long next = response.getNextOffset();
                     if (request.getSubjectsCount() > 0
                             && response.getRecordsCount() == 0
                             && (!request.hasUntilOffset() || next < request.getUntilOffset())
                             && wakeAt - System.nanoTime() > 0) {
-                        executor.execute(() -> waitForRecords(group, replica, request, next, wakeAt, result));
+                        executor.execute(() -> waitForRecords(context, group, replica, request, next, wakeAt, result));
                     } else {
                         result.complete(response);
                     }
@@ -313,24 +320,76 @@ public final class Reads {
         return limits.readBytesMax() - limits.readBytesMax() / 8;
     }
 
-    /** Reads the available records, within the limits of the request. */
-    ReadResponse slice(GroupId group, PartitionReplica replica, ReadRequest request, long offset) {
-        if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) { // the response keeps the memory
-            return slice(group, replica, request, offset, ReadMemory.FRESH);
-        }
-        try (SliceMemory.Lease memory = sliceMemory.lease()) {
-            return slice(group, replica, request, offset, memory);
-        }
+    /** The most bytes of records that a request asks for. */
+    int bytesMax(ReadRequest request) {
+        return (int) Math.min(bytesMax(limits), request.getBytesMax() <= 0 ? BYTES_DEFAULT : request.getBytesMax());
     }
 
-    /** @param memory may contain the batches of the response */
-    ReadResponse slice(GroupId group, PartitionReplica replica, ReadRequest request, long offset, ReadMemory memory) {
+    /** Reads the available records, within the limits of the request, when there is memory for them. */
+    private CompletableFuture<ReadResponse> slice(
+            RequestContext context, GroupId group, PartitionReplica replica, ReadRequest request, long offset) {
+        return context.withMemory(bytesMax(request), grant -> {
+            checkInUse(group, replica);
+            try (SliceMemory.Lease lease = sliceMemory.lease()) {
+                // A response with batches keeps their memory.
+                ReadMemory memory = request.getFormat() == ReadFormat.READ_FORMAT_BATCHES ? ReadMemory.FRESH : lease;
+                return CompletableFuture.completedFuture(slice(group, replica, request, offset, memory, grant));
+            }
+        });
+    }
+
+    /**
+     * @param memory may contain the batches of the response
+     * @throws Refusal as {@link Grant#need}
+     */
+    ReadResponse slice(
+            GroupId group, PartitionReplica replica, ReadRequest request, long offset, ReadMemory memory, Grant grant) {
+        int bytesMax = (int) Math.min(bytesMax(request), grant.bytes());
+        ReadMemory granted = new ReadMemory() {
+            @Override
+            public void admit(int batchBytes) {
+                if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
+                    grant.need(batchBytes);
+                } else if (batchBytes
+                        > Math.max(bytesMax, SLICE_MEMORY_BYTES)) { // a smaller batch is gone when this call returns
+                    grant.need(batchBytes + RECORD_FIELDS_BYTES);
+                }
+            }
+
+            @Override
+            public ByteBuffer take(int bytes) {
+                return memory.take(bytes);
+            }
+        };
+        ReadResponse response = large.read(
+                List.of(group, offset, request.getSubjectsList().hashCode()),
+                grant,
+                () -> readSlice(group, replica, request, offset, granted, bytesMax),
+                ReadResponse::getRecordsList);
+        keep(grant, response);
+        return response;
+    }
+
+    static boolean isEmpty(ReadResponse response) {
+        return response.getRecordsCount() == 0 && response.getBatches().isEmpty();
+    }
+
+    static void keep(Grant grant, ReadResponse response) {
+        grant.keep(isEmpty(response) ? 0 : response.getSerializedSize(), response.getRecordsCount());
+    }
+
+    private ReadResponse readSlice(
+            GroupId group,
+            PartitionReplica replica,
+            ReadRequest request,
+            long offset,
+            ReadMemory memory,
+            int bytesMax) {
         // Taken before the read: records below it are committed, or were removed before it rose.
         Isolation isolation = Isolation.of(request.getUncommitted());
         long end = isolation.end(replica);
         long until = request.hasUntilOffset() ? Math.min(end, request.getUntilOffset()) : end;
-        int bytesMax =
-                (int) Math.min(bytesMax(limits), request.getBytesMax() <= 0 ? BYTES_DEFAULT : request.getBytesMax());
+
         int recordsMax = request.getRecordsMax() <= 0 ? RECORDS_DEFAULT : request.getRecordsMax();
         ReadResponse.Builder response = ReadResponse.newBuilder();
         long next;

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.storage.log.ReadMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,13 +14,16 @@ import java.util.concurrent.BlockingQueue;
  */
 final class SliceMemory {
     private final int bufferBytes;
+    private final MemoryShare share;
     private final BlockingQueue<ByteBuffer> free;
 
     /**
      * @param bufferBytes size of each buffer; larger ones are allocated on demand and not kept
      * @param buffersMax most buffers to keep
+     * @param share counts the buffers that are kept
      */
-    SliceMemory(int bufferBytes, int buffersMax) {
+    SliceMemory(int bufferBytes, int buffersMax, MemoryShare share) {
+        this.share = share;
         this.bufferBytes = bufferBytes;
         free = new ArrayBlockingQueue<>(buffersMax);
     }
@@ -43,6 +47,9 @@ final class SliceMemory {
                 return ByteBuffer.allocate(bytes);
             }
             ByteBuffer kept = free.poll();
+            if (kept != null) {
+                share.release(bufferBytes);
+            }
             ByteBuffer buffer = kept == null ? ByteBuffer.allocate(bufferBytes) : kept;
             taken.add(buffer);
             return buffer.clear().limit(bytes);
@@ -50,7 +57,11 @@ final class SliceMemory {
 
         @Override
         public void close() {
-            taken.forEach(free::offer);
+            for (ByteBuffer buffer : taken) {
+                if (share.available() >= bufferBytes && free.offer(buffer)) {
+                    share.take(bufferBytes);
+                }
+            }
             taken.clear();
         }
     }

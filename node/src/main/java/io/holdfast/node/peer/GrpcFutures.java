@@ -3,7 +3,9 @@ package io.holdfast.node.peer;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.common.util.concurrent.SettableFuture;
 import io.grpc.Context;
+import io.holdfast.consensus.FutureFailures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +32,19 @@ public final class GrpcFutures {
         } finally {
             Context.ROOT.detach(before);
         }
+    }
+
+    /** The opposite of {@link #future}. */
+    public static <T> ListenableFuture<T> listenable(CompletableFuture<T> work) {
+        SettableFuture<T> result = SettableFuture.create();
+        work.whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.set(value);
+            } else {
+                result.setException(FutureFailures.of(failure));
+            }
+        });
+        return result;
     }
 
     /** Extracts a part of an answer. */

@@ -3,6 +3,7 @@ package io.holdfast.node.pubsub;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.Headers;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.MissedRecords;
 import io.holdfast.v1.ReadRequest;
@@ -93,7 +94,12 @@ final class FollowedHome implements Follower.ResponseSource {
     }
 
     @Override
-    public CompletableFuture<ReadResponse> read(int partition, long offset) {
+    public RequestContext nextRequest() {
+        return responses.context().withDeadline(RequestContext.DEADLINE_DEFAULT);
+    }
+
+    @Override
+    public CompletableFuture<ReadResponse> read(RequestContext context, int partition, long offset) {
         ReadRequest request = ReadRequest.newBuilder()
                 .setPartition(partition(partition))
                 .setStart(Start.newBuilder().setOffset(offset))
@@ -101,7 +107,7 @@ final class FollowedHome implements Follower.ResponseSource {
                 .addAllSubjects(filters)
                 .build();
         String name = topic.getName();
-        return reads.follow(request)
+        return context.withMemory(READ_BYTES, grant -> reads.follow(request, grant))
                 // A record can be here before the claim that let it in.
                 .thenCompose(response -> response.getRecordsList().stream().allMatch(record -> isWanted(record, name))
                         ? CompletableFuture.completedFuture(response)

@@ -6,6 +6,8 @@ import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.ReadResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -81,18 +83,29 @@ public final class Follower {
 
     /** A topic whose records reach the client as the API has read them. */
     public interface ResponseSource extends Source {
-        CompletableFuture<ReadResponse> read(int partition, long offset);
+        /** The context of the client's stream, with the deadline of a read that begins now. */
+        RequestContext nextRequest();
+
+        CompletableFuture<ReadResponse> read(RequestContext context, int partition, long offset);
 
         /** See {@link Page#send}. */
         void send(int partition, ReadResponse response);
 
         @Override
         default CompletableFuture<Page> page(int partition, long offset) {
-            return read(partition, offset)
+            RequestContext context = nextRequest();
+            ReadAllowance memory = context.allowance().forNextResponse();
+            return read(context.withAllowance(memory), partition, offset)
+                    .whenComplete((response, failure) -> {
+                        if (failure != null) {
+                            memory.close();
+                        }
+                    })
                     .thenApply(response -> new Page(
                             response.getNextOffset(),
                             response.getHighWatermark(),
-                            response.getRecordsCount() == 0 ? null : () -> send(partition, response)));
+                            response.getRecordsCount() == 0 ? null : () -> memory.send(() -> send(partition, response)),
+                            memory::close));
         }
     }
 

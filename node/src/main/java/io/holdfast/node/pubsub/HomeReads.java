@@ -10,6 +10,7 @@ import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.response.Grant;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
@@ -75,7 +76,12 @@ public final class HomeReads {
 
     /** A read for a {@link Follower}. The request has no consistency and does not wait. */
     public CompletableFuture<ReadResponse> follow(ReadRequest request) {
-        return read(request).exceptionally(failure -> {
+        return follow(request, Grant.UNLIMITED);
+    }
+
+    /** The same within memory that the caller has reserved, so that no read waits for memory while it has a turn. */
+    public CompletableFuture<ReadResponse> follow(ReadRequest request, Grant grant) {
+        return read(request, grant).exceptionally(failure -> {
             throw whileTopicExists(
                     MissingMajority.explain(node.state(), request.getPartition(), Errors.ofRead(failure)));
         });
@@ -127,31 +133,32 @@ public final class HomeReads {
         });
     }
 
-    private CompletableFuture<ReadResponse> read(ReadRequest request) {
+    private CompletableFuture<ReadResponse> read(ReadRequest request, Grant grant) {
         if (replica(request.getPartition()) == null) {
-            return ofLeader(request);
+            return ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request, grant);
         }
         ReadRequest ofAny = request.toBuilder().setConsistency(ANY).build();
         // The offset can come from a replica that is ahead of this one.
-        return ofLocal(LogServiceGrpc.getReadMethod(), ofAny)
+        return ofLocal(LogServiceGrpc.getReadMethod(), ofAny, grant)
                 .exceptionallyCompose(
                         failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
-                                ? ofLeader(request)
+                                ? ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request, grant)
                                 : CompletableFuture.failedFuture(failure));
     }
 
     /** A read that sees all records which were acknowledged before it. */
     public CompletableFuture<ReadResponse> ofLeader(ReadRequest request) {
-        return ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request);
+        return ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request, Grant.UNLIMITED);
     }
 
-    CompletableFuture<ReadLastValuesResponse> lastValues(ReadLastValuesRequest request) {
+    CompletableFuture<ReadLastValuesResponse> lastValues(ReadLastValuesRequest request, Grant grant) {
         PartitionReplica replica = replica(request.getPartition());
         return replica != null && replica.stableOffset() >= request.getUntilOffset()
                 ? ofLocal(
                         LogServiceGrpc.getReadLastValuesMethod(),
-                        request.toBuilder().setConsistency(ANY).build())
-                : ofLeader(request.getPartition(), LogServiceGrpc.getReadLastValuesMethod(), request);
+                        request.toBuilder().setConsistency(ANY).build(),
+                        grant)
+                : ofLeader(request.getPartition(), LogServiceGrpc.getReadLastValuesMethod(), request, grant);
     }
 
     /**
@@ -221,13 +228,17 @@ public final class HomeReads {
         return silent.isSilent(partition);
     }
 
-    private <Q, R> CompletableFuture<R> ofLeader(TopicPartition partition, MethodDescriptor<Q, R> method, Q request) {
+    private <Q, R> CompletableFuture<R> ofLeader(
+            TopicPartition partition, MethodDescriptor<Q, R> method, Q request, Grant grant) {
         return silent.call(
-                partition, remote, () -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
+                partition,
+                remote,
+                () -> calls.call(node.ownRequest().withDeadline(PATIENCE).withAllowance(grant), method, request));
     }
 
-    private <Q, R> CompletableFuture<R> ofLocal(MethodDescriptor<Q, R> method, Q request) {
-        return local.run(() -> calls.call(node.ownRequest().withDeadline(PATIENCE), method, request));
+    private <Q, R> CompletableFuture<R> ofLocal(MethodDescriptor<Q, R> method, Q request, Grant grant) {
+        return local.run(
+                () -> calls.call(node.ownRequest().withDeadline(PATIENCE).withAllowance(grant), method, request));
     }
 
     /** Waits some seconds for the record at an offset, without a turn. Completes with whether the record has come. */

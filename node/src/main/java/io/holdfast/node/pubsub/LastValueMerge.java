@@ -1,6 +1,7 @@
 package io.holdfast.node.pubsub;
 
 import io.holdfast.node.request.Headers;
+import io.holdfast.node.response.Grant;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ReadLastValuesRequest;
 import io.holdfast.v1.ReadLastValuesResponse;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the memory does not depend on the number of partitions. One page at a time.
  */
 final class LastValueMerge {
-    private static final int PAGE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 1 << 20;
     private static final int READS_MAX = 4;
     /** Records that all partitions together are asked for. */
     private static final int ASKED_MAX = 20_000;
@@ -38,7 +39,7 @@ final class LastValueMerge {
 
     private final ReadLastValuesRequest template;
     private final Map<Integer, Long> ends;
-    private final Function<ReadLastValuesRequest, CompletableFuture<ReadLastValuesResponse>> read;
+    private final BiFunction<ReadLastValuesRequest, Grant, CompletableFuture<ReadLastValuesResponse>> read;
     /** How many records to ask for, of each partition that can have more. */
     private final Map<Integer, Integer> asked = new HashMap<>();
 
@@ -52,7 +53,7 @@ final class LastValueMerge {
             TopicPartition topic,
             List<String> filters,
             Map<Integer, Long> ends,
-            Function<ReadLastValuesRequest, CompletableFuture<ReadLastValuesResponse>> read) {
+            BiFunction<ReadLastValuesRequest, Grant, CompletableFuture<ReadLastValuesResponse>> read) {
         this.template = ReadLastValuesRequest.newBuilder()
                 .setPartition(topic)
                 .addAllSubjects(filters)
@@ -66,9 +67,9 @@ final class LastValueMerge {
         });
     }
 
-    /** After a failure, the same page can be asked for again. */
-    CompletableFuture<Page> page(@Nullable Subject after) {
-        Round round = new Round(after);
+    /** After a failure, the same page can be asked for again. Fails as {@link Grant#need} if a record exceeds the size. */
+    CompletableFuture<Page> page(@Nullable Subject after, long bytesMax) {
+        Round round = new Round(after, bytesMax);
         CompletableFuture<?>[] readers = new CompletableFuture<?>[READS_MAX];
         for (int i = 0; i < readers.length; i++) {
             readers[i] = round.readRemaining();
@@ -82,6 +83,7 @@ final class LastValueMerge {
     /** The reads for one page. They end on any thread. */
     private final class Round {
         private final String after;
+        private final long bytesMax;
 
         // Guarded by this object.
         private final Deque<Integer> remaining = new ArrayDeque<>(asked.keySet());
@@ -90,7 +92,8 @@ final class LastValueMerge {
         private long bytes;
         private @Nullable Subject through;
 
-        Round(@Nullable Subject after) {
+        Round(@Nullable Subject after, long bytesMax) {
+            this.bytesMax = bytesMax;
             this.after = after == null ? "" : after.toString();
         }
 
@@ -122,7 +125,7 @@ final class LastValueMerge {
         }
 
         private void readSome(ReadLastValuesRequest request, CompletableFuture<ReadLastValuesResponse> found) {
-            read.apply(request).whenComplete((response, failure) -> {
+            read.apply(request, Grant.upTo(bytesMax)).whenComplete((response, failure) -> {
                 if (failure != null) {
                     found.completeExceptionally(failure);
                 } else if (response.getRecordsCount() > 0
@@ -159,7 +162,7 @@ final class LastValueMerge {
             while (!records.isEmpty() && !isInPage(records.lastKey())) {
                 removeLast();
             }
-            while (bytes > PAGE_BYTES && records.size() > 1) {
+            while (bytes > Math.min(PAGE_BYTES, bytesMax) && records.size() > 1) {
                 removeLast();
                 through = records.lastKey();
             }

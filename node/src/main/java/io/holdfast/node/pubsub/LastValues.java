@@ -3,6 +3,7 @@ package io.holdfast.node.pubsub;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.StoredRecord;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * still meanwhile. The position names the subject that was sent last, so any node can continue. All methods run in {@code inOrder}.
  */
 final class LastValues {
+    /** A page fits into them, unless its positions are much longer than its records. */
+    private static final int RESPONSES_PER_PAGE = 4;
+
     private final Position position;
     private final SortedMap<Long, FollowedHome> homes;
     private final Responses responses;
@@ -26,7 +30,7 @@ final class LastValues {
 
     private @Nullable FollowedHome current;
     private @Nullable LastValueMerge merge;
-    private LastValueMerge.@Nullable Page page;
+
     private boolean isReading;
 
     /**
@@ -60,10 +64,8 @@ final class LastValues {
                 break;
             } else if (home != current || merge == null) {
                 begin(home);
-            } else if (page == null) {
-                read(merge);
             } else {
-                send(home, page);
+                read(home, merge);
             }
         }
         return position.lastValuesTopic() == 0;
@@ -75,23 +77,41 @@ final class LastValues {
         }
         current = home;
         merge = home.lastValues();
-        page = null;
     }
 
-    private void read(LastValueMerge from) {
+    private void read(FollowedHome home, LastValueMerge from) {
         isReading = true;
-        from.page(position.lastSubject())
-                .whenCompleteAsync(
-                        (found, failure) -> {
-                            isReading = false;
-                            if (failure == null) {
-                                page = found;
-                                inOrder.execute(onPage);
-                            } else {
-                                failed(Errors.ofRead(failure));
-                            }
-                        },
-                        inOrder);
+        Subject after = position.lastSubject();
+        ReadAllowance memory = responses.context().allowance().forNextResponse();
+        memory.read(
+                        LastValueMerge.PAGE_BYTES,
+                        ReadAllowance.WAIT_NANOS_UNLIMITED,
+                        responses.context().cancelled(),
+                        grant -> from.page(after, grant.bytes()))
+                .whenComplete((found, failure) -> inOrder.execute(() -> {
+                    isReading = false;
+                    try (memory) {
+                        if (failure == null) {
+                            memory.send(() -> sendOrDrop(home, found));
+                            inOrder.execute(onPage);
+                        } else {
+                            failed(Errors.ofRead(failure));
+                        }
+                    }
+                }));
+    }
+
+    /** A page never waits for the subscriber. What is not sent is read again. */
+    private void sendOrDrop(FollowedHome home, LastValueMerge.Page page) {
+        if (homes.get(home.topic().getTopicId()) == home) {
+            for (int sent = 0; sent < RESPONSES_PER_PAGE || responses.isReady(); sent++) {
+                send(home, page);
+                if (page.records().isEmpty()) {
+                    return;
+                }
+            }
+        }
+        merge = null;
     }
 
     private void failed(Refusal refusal) {
@@ -110,7 +130,6 @@ final class LastValues {
         }
         if (from.records().isEmpty()) {
             position.continueLastValues(from.through() == null ? topicId + 1 : topicId, from.through());
-            page = null;
         }
         if (responses.next().getMessagesCount() > 0) {
             responses.send();

@@ -4,11 +4,13 @@ import io.holdfast.node.live.Backlog;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveReceiver;
 import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.node.router.Router;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.SubjectMessage;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,6 +28,7 @@ final class LiveMessages {
     private final Queue<LiveMessage> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isSendDue = new AtomicBoolean();
     private boolean isRunning;
+    private boolean awaitsMemory;
 
     LiveMessages(Router router, Responses responses, Executor inOrder) {
         this.responses = responses;
@@ -94,13 +97,42 @@ final class LiveMessages {
 
     /** Sends one response, if the subscriber takes it. Otherwise further messages wake nobody until the next call. */
     void send() {
-        if (!isRunning || !responses.isReady()) {
+        if (!isRunning || awaitsMemory || !responses.isReady()) {
             return;
         }
+        LiveMessage first = waiting.peek();
+        if (first == null) {
+            sendWithin(0);
+            return;
+        }
+        long firstBytes = first.record().sizeInBytes();
+        ReadAllowance memory = responses.context().allowance().forNextResponse();
+        CompletableFuture<Long> granted = memory.read(
+                Responses.BYTES_MAX,
+                ReadAllowance.WAIT_NANOS_UNLIMITED,
+                responses.context().cancelled(),
+                grant -> {
+                    grant.need(firstBytes);
+                    return CompletableFuture.completedFuture(grant.bytes());
+                });
+        awaitsMemory = true; // the wait fails only when the stream has ended
+        granted.thenAccept(bytes -> inOrder.execute(() -> {
+            awaitsMemory = false;
+            try (memory) {
+                memory.send(() -> sendWithin(bytes));
+            }
+        }));
+    }
+
+    private void sendWithin(long bytesMax) {
         isSendDue.set(false);
+        long bytesLeft = bytesMax;
         boolean hasMessages = false;
-        while (!responses.isFull() && !waiting.isEmpty()) {
+        while (!responses.isFull()
+                && !waiting.isEmpty()
+                && waiting.element().record().sizeInBytes() <= bytesLeft) {
             LiveMessage message = waiting.remove();
+            bytesLeft -= ownBytes(message) + message.record().sizeInBytes();
             release(message);
             hasMessages = true;
             responses.add(SubjectMessage.newBuilder()

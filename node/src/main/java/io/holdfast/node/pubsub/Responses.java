@@ -1,5 +1,6 @@
 package io.holdfast.node.pubsub;
 
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.v1.SubjectMessage;
 import io.holdfast.v1.SubscribeResponse;
@@ -8,11 +9,12 @@ import java.util.function.Supplier;
 /** Collects the messages for a subscriber in responses, and adds its position to them. One thread at a time. */
 final class Responses {
     /** A response is full at this size. It then has room for a last message of up to 3.5 MiB in the 4 MiB that gRPC's clients accept. */
-    private static final int BYTES_MAX = 384 << 10;
+    static final int BYTES_MAX = 384 << 10;
 
     private static final int FIELD_BYTES = 8;
 
     private final ResponseStream<SubscribeResponse> to;
+    private final RequestContext context;
     private final boolean withEachPosition;
     private final Supplier<String> position;
     private SubscribeResponse.Builder next = SubscribeResponse.newBuilder();
@@ -21,10 +23,20 @@ final class Responses {
     private boolean hasSent;
 
     /** @param position empty if the subscriber has none */
-    Responses(ResponseStream<SubscribeResponse> to, boolean withEachPosition, Supplier<String> position) {
+    Responses(
+            RequestContext context,
+            ResponseStream<SubscribeResponse> to,
+            boolean withEachPosition,
+            Supplier<String> position) {
+        this.context = context;
         this.to = to;
         this.withEachPosition = withEachPosition;
         this.position = position;
+    }
+
+    /** Of the stream. */
+    RequestContext context() {
+        return context;
     }
 
     boolean isReady() {

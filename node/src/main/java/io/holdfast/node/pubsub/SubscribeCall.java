@@ -59,8 +59,8 @@ final class SubscribeCall implements OpenCall {
         this.to = to;
         this.onEnd = onEnd;
         this.steps = MoreExecutors.newSequentialExecutor(node.executor());
-        this.responses =
-                new Responses(to, request.getMessagePositions(), () -> position == null ? "" : position.text());
+        this.responses = new Responses(
+                context, to, request.getMessagePositions(), () -> position == null ? "" : position.text());
         this.live = new LiveMessages(shared.router(), responses, this::inOrder);
         this.session = shared.router()
                 .open(() -> context.withDeadline(RequestContext.DEADLINE_DEFAULT), RouterSession.Listener.NONE);

@@ -57,12 +57,15 @@ final class LocalLeases {
      */
     CompletableFuture<AcquireResponse> acquire(AcquireRequest request) {
         GroupRow group = queues.group(request.getGroupId());
-        int atOnce =
-                Math.max(1, Math.min(request.getPartitionsCount(), request.getRecordsMax() / RECORDS_PER_SHARE_MIN));
+        int atOnce = partitionsAtOnce(request.getPartitionsCount(), request.getRecordsMax());
         CompletableFuture<AcquireResponse> result = new CompletableFuture<>();
         int first = turns.getAndAdd(Math.floorMod(group.getGroupId(), turns.length()), atOnce);
         acquire(request, group, first, atOnce, 0, AcquireResponse.newBuilder(), result);
         return result;
+    }
+
+    static int partitionsAtOnce(int partitions, int recordsMax) {
+        return Math.max(1, Math.min(partitions, recordsMax / RECORDS_PER_SHARE_MIN));
     }
 
     private void acquire(
@@ -146,7 +149,8 @@ final class LocalLeases {
         ScheduledFuture<?> timeout = timer.schedule(
                 () -> result.complete(AwaitResponse.getDefaultInstance()), request.getWaitMs(), TimeUnit.MILLISECONDS);
         AcquireTerms terms = request.getPartitionsCount() == 1
-                ? new AcquireTerms(request.getRecordsMax(), request.getBytesMax(), request.getLeaseMs())
+                ? new AcquireTerms(
+                        request.getRecordsMax(), request.getBytesMax(), request.getLeaseMs(), request.getBytesMax())
                 : AcquireTerms.NOTICE;
         for (int partition : request.getPartitionsList()) {
             CompletableFuture<List<LeasedRecord>> wait = queues.onLeader(

@@ -1,9 +1,12 @@
 package io.holdfast.node.queue;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Context;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.AcquireResponse;
@@ -20,6 +23,8 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
@@ -51,6 +56,16 @@ final class QueueRouter {
     /** How much longer than its wait a poll takes while a leader searches a backlog. */
     private static final long SEARCH_MS_MAX = 5_000;
 
+    /** A poll that does not wait for records still waits this long for memory. */
+    private static final long MEMORY_WAIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+
+    /** A poll for fewer bytes gets a larger record all the same, so it asks for this much memory. */
+    private static final long MEMORY_BYTES_MIN = 1 << 20;
+
+    /** By group: a record that a poll has passed over. The next poll begins with it, because other partitions may always have smaller ones. */
+    private final Cache<Long, LargeRecord> passedOver =
+            CacheBuilder.newBuilder().maximumSize(10_000).build();
+
     private final ClusterState state;
     private final LocalLeases leases;
     private final Forwarder forwarder;
@@ -76,6 +91,20 @@ final class QueueRouter {
         return poll.result;
     }
 
+    /** The next record of a partition, which exceeds that partition's part of a poll's memory. */
+    private record LargeRecord(int partition, long bytes) {}
+
+    /** @param answered number of leaders that had no records */
+    private record Round(List<Delivery> deliveries, List<PartitionFailure> failures, int answered) {
+        Optional<LargeRecord> largeRecord() {
+            return failures.stream()
+                    .map(one -> new LargeRecord(
+                            one.getPartition(), AcquireTerms.neededBytes(Errors.refusal(one.getError()))))
+                    .filter(one -> one.bytes > 0)
+                    .findFirst();
+        }
+    }
+
     private final class Poll implements Runnable {
         private final RequestContext context;
         private final AcquireRequest request;
@@ -88,6 +117,9 @@ final class QueueRouter {
         /** Number of consecutive attempts in which records were ready at once, but other members had taken them. */
         private int inVain;
 
+        /** The record for whose memory the poll has waited. */
+        private @Nullable LargeRecord awaited;
+
         Poll(RequestContext context, AcquireRequest request, GroupRow group, List<Integer> partitions, long deadline) {
             this.context = context;
             this.request = request;
@@ -98,7 +130,58 @@ final class QueueRouter {
 
         @Override
         public void run() {
-            Map<Integer, List<Integer>> byLeader = byLeader();
+            long waitNanos = Math.max(MEMORY_WAIT_NANOS_MIN, deadline - System.nanoTime());
+            context.allowance()
+                    .read(
+                            Math.max(MEMORY_BYTES_MIN, request.getBytesMax()),
+                            waitNanos,
+                            context.cancelled(),
+                            this::lease)
+                    .thenAccept(round -> {
+                        if (round.deliveries.isEmpty() && !context.isCancelled()) {
+                            nothing(byLeader(partitions), round.failures, round.answered);
+                        } else {
+                            result.complete(round.deliveries);
+                        }
+                    })
+                    .exceptionally(failure -> {
+                        result.completeExceptionally(failure);
+                        return null;
+                    });
+        }
+
+        private CompletableFuture<Round> lease(Grant grant) {
+            LargeRecord large = awaited == null ? passedOver.getIfPresent(group.getGroupId()) : awaited;
+            awaited = null;
+            CompletableFuture<Round> leased;
+            if (large != null && partitions.contains(large.partition) && grant.tryGrow(large.bytes)) {
+                passedOver.invalidate(group.getGroupId());
+                leased = leaseFrom(List.of(large.partition), grant)
+                        .thenCompose(first -> first.deliveries.isEmpty()
+                                ? leaseFrom(partitions, grant)
+                                : CompletableFuture.completedFuture(first));
+            } else {
+                leased = leaseFrom(partitions, grant);
+            }
+            return leased.thenCompose(round -> {
+                Optional<LargeRecord> next = round.largeRecord();
+                if (next.isPresent() && round.deliveries.isEmpty() && !context.isCancelled()) {
+                    awaited = next.get();
+                    grant.need(next.get().bytes);
+                    return lease(grant);
+                }
+                next.ifPresent(one -> passedOver.put(group.getGroupId(), one));
+                grant.keep(
+                        round.deliveries.stream()
+                                .mapToLong(Delivery::getSerializedSize)
+                                .sum(),
+                        round.deliveries.size());
+                return CompletableFuture.completedFuture(round);
+            });
+        }
+
+        private CompletableFuture<Round> leaseFrom(List<Integer> asked, Grant grant) {
+            Map<Integer, List<Integer>> byLeader = byLeader(asked);
             List<Integer> nodes = new ArrayList<>(byLeader.keySet());
             Collections.shuffle(nodes);
             if (ready != null && nodes.remove(ready)) {
@@ -106,12 +189,17 @@ final class QueueRouter {
             }
             ready = null;
             boolean many = request.getRecordsMax() >= nodes.size() * LocalLeases.RECORDS_PER_SHARE_MIN;
-            acquire(byLeader, nodes, many ? nodes.size() : 1, new ArrayList<>(), 0);
+            AcquireRequest granted = request.toBuilder()
+                    .setBytesMax(Math.min(request.getBytesMax(), grant.bytes()))
+                    .setRecordBytesMax(Math.max(
+                            1, grant.bytes() / LocalLeases.partitionsAtOnce(asked.size(), request.getRecordsMax())))
+                    .build();
+            return acquire(granted, byLeader, nodes, many ? nodes.size() : 1, new ArrayList<>(), 0);
         }
 
-        private Map<Integer, List<Integer>> byLeader() {
+        private Map<Integer, List<Integer>> byLeader(List<Integer> asked) {
             Map<Integer, List<Integer>> byLeader = new TreeMap<>();
-            for (int partition : partitions) {
+            for (int partition : asked) {
                 int leader = state.leader(GroupId.ofPartition(group.getTopicId(), partition));
                 byLeader.computeIfAbsent(leader, node -> new ArrayList<>()).add(partition);
             }
@@ -124,19 +212,15 @@ final class QueueRouter {
          * @param atOnce one, or all of them
          * @param answered number of leaders that had no records
          */
-        private void acquire(
+        private CompletableFuture<Round> acquire(
+                AcquireRequest granted,
                 Map<Integer, List<Integer>> byLeader,
                 List<Integer> nodes,
                 int atOnce,
                 List<PartitionFailure> failures,
                 int answered) {
-            if (context.isCancelled()) {
-                result.complete(List.of());
-                return;
-            }
-            if (nodes.isEmpty()) {
-                nothing(byLeader, failures, answered);
-                return;
+            if (context.isCancelled() || nodes.isEmpty()) {
+                return CompletableFuture.completedFuture(new Round(List.of(), failures, answered));
             }
             List<CompletableFuture<AcquireResponse>> parts = new ArrayList<>();
             int records = request.getRecordsMax();
@@ -144,30 +228,36 @@ final class QueueRouter {
                 List<Integer> led = byLeader.getOrDefault(nodes.get(i), List.of());
                 int share = share(records, atOnce - i, led.size());
                 records -= share;
-                AcquireRequest part = request.toBuilder()
+                AcquireRequest part = granted.toBuilder()
                         .clearPartitions()
                         .addAllPartitions(led)
                         .setRecordsMax(share)
-                        .setBytesMax(Math.max(1, request.getBytesMax() * share / request.getRecordsMax()))
+                        .setBytesMax(Math.max(1, granted.getBytesMax() * share / request.getRecordsMax()))
                         .build();
                 parts.add(acquireAt(nodes.get(i), part).exceptionally(failure -> nothingAt(led, failure)));
             }
-            CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenRun(() -> {
-                List<Delivery> deliveries = new ArrayList<>();
-                int idle = 0;
-                for (int i = 0; i < parts.size(); i++) {
-                    AcquireResponse response = parts.get(i).join();
-                    deliveries.addAll(response.getDeliveriesList());
-                    failures.addAll(response.getFailuresList());
-                    int led = byLeader.getOrDefault(nodes.get(i), List.of()).size();
-                    idle += response.getFailuresCount() < led ? 1 : 0;
-                }
-                if (deliveries.isEmpty()) {
-                    acquire(byLeader, nodes.subList(atOnce, nodes.size()), atOnce, failures, answered + idle);
-                } else {
-                    result.complete(deliveries);
-                }
-            });
+            return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                    .thenCompose(ok -> {
+                        List<Delivery> deliveries = new ArrayList<>();
+                        int idle = 0;
+                        for (int i = 0; i < parts.size(); i++) {
+                            AcquireResponse response = parts.get(i).join();
+                            deliveries.addAll(response.getDeliveriesList());
+                            failures.addAll(response.getFailuresList());
+                            int led = byLeader.getOrDefault(nodes.get(i), List.of())
+                                    .size();
+                            idle += response.getFailuresCount() < led ? 1 : 0;
+                        }
+                        return deliveries.isEmpty()
+                                ? acquire(
+                                        granted,
+                                        byLeader,
+                                        nodes.subList(atOnce, nodes.size()),
+                                        atOnce,
+                                        failures,
+                                        answered + idle)
+                                : CompletableFuture.completedFuture(new Round(deliveries, failures, answered));
+                    });
         }
 
         /** This leader's share of the remaining records, in proportion to the partitions it leads. At least one. */
@@ -260,7 +350,8 @@ final class QueueRouter {
                         // With a single local partition, no answer can be lost or compete with another.
                         && partitions.size() == 1) {
                     await.setRecordsMax(request.getRecordsMax())
-                            .setBytesMax(request.getBytesMax())
+                            // A waiting poll has reserved nothing.
+                            .setBytesMax(Math.min(request.getBytesMax(), ResponseBudget.SMALL_BYTES))
                             .setLeaseMs(request.getLeaseMs());
                 }
                 CompletableFuture<AwaitResponse> wait = awaitAt(node, await.build(), calls);

@@ -7,7 +7,9 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
+import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.Delivery;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.ReceiveRequest;
@@ -198,10 +200,11 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
             before = lone.free();
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(SIGN_OF_LIFE_SECONDS);
+        ReadAllowance memory = context.allowance().forNextResponse();
         CompletableFuture<PollResponse> poll;
         try {
             poll = before.isDone()
-                    ? queues.poll(context.until(finished), request, of, until)
+                    ? queues.poll(context.until(finished).withAllowance(memory), request, of, until)
                     : before.copy()
                             .completeOnTimeout(null, SIGN_OF_LIFE_SECONDS, TimeUnit.SECONDS)
                             .thenApplyAsync(ok -> queues.signOfLife(), executor);
@@ -211,7 +214,8 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
         }
         poll.whenComplete((response, failure) -> {
             if (failure != null) {
-                polled(failure);
+                memory.close();
+                polled(failure, until);
                 return;
             }
             PollResponse shown;
@@ -221,10 +225,14 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
                 polling = false;
                 lone.sent(shown.getDeliveriesList());
             }
-            boolean isSent = !finished.isDone()
-                    && send(ReceiveResponse.newBuilder().setPoll(shown).build());
-            if (!isSent && response.getDeliveriesCount() > 0) {
-                queues.release(of, response.getDeliveriesList());
+            try (memory) {
+                memory.send(() -> {
+                    boolean isSent = !finished.isDone()
+                            && send(ReceiveResponse.newBuilder().setPoll(shown).build());
+                    if (!isSent && response.getDeliveriesCount() > 0) {
+                        queues.release(of, response.getDeliveriesList());
+                    }
+                });
             }
             pollIfMay();
         });
@@ -253,7 +261,7 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
     }
 
     /** Ends the stream only for failures that a retry cannot resolve, not for partitions that temporarily have no leader. */
-    private void polled(Throwable failure) {
+    private void polled(Throwable failure, long until) {
         switch (Errors.refusal(failure).reason()) {
             case ERROR_REASON_NOT_LEADER,
                     ERROR_REASON_UNAVAILABLE,
@@ -262,6 +270,14 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
                     ERROR_REASON_DISK_FULL -> {
                 synchronized (this) {
                     polling = false;
+                    if (System.nanoTime() - until >= 0
+                            && to.isReady()
+                            && Errors.refusal(failure).reason()
+                                    == ErrorReason.ERROR_REASON_OVERLOADED) { // it has waited for memory
+                        send(ReceiveResponse.newBuilder()
+                                .setPoll(queues.signOfLife())
+                                .build());
+                    }
                 }
                 timer.schedule(() -> executor.execute(this::pollIfMay), 100, TimeUnit.MILLISECONDS);
             }

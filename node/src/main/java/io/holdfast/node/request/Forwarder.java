@@ -28,6 +28,7 @@ import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.peer.BundledCalls;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.response.Grant;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
@@ -52,6 +53,10 @@ public final class Forwarder {
     private static final Metadata.Key<byte[]> FORWARDED_FOR =
             Metadata.Key.of("holdfast-forwarded-for-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
+    /** On forwarded reads: for how many bytes of records the sender has memory. */
+    private static final Metadata.Key<String> GRANTED_BYTES =
+            Metadata.Key.of("holdfast-granted-bytes", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final ClusterState state;
@@ -72,6 +77,19 @@ public final class Forwarder {
     public static @Nullable Principal forwardedFor(Metadata headers) {
         byte[] name = headers.get(FORWARDED_FOR);
         return name == null ? null : Principal.parse(new String(name, UTF_8));
+    }
+
+    /** The same channel, for a read whose response must fit a grant. */
+    public static Channel within(Grant grant, Channel channel) {
+        Metadata headers = new Metadata();
+        headers.put(GRANTED_BYTES, Long.toString(grant.bytes()));
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /** What the sender has reserved. A node never waits for memory on behalf of another, which could be waiting for it in turn. */
+    public static Grant grantOf(Metadata headers) {
+        String bytes = headers.get(GRANTED_BYTES);
+        return bytes == null ? Grant.UNLIMITED : Grant.upTo(Long.parseLong(bytes));
     }
 
     /**

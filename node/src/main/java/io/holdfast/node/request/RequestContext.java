@@ -1,10 +1,13 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * What an operation knows about its request besides the request itself. The protocol that receives the request creates the context, and
@@ -18,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * @param cancelled completes if the caller stops waiting before it has its response
  * @param audited permissions for which the audit log already has this request as permitted
  * @param acceptsAnyReplica whether the request only reads, and accepts what a node knows without a leader: see {@link AnyReplica}
+ * @param allowance the memory for the records of the response
  */
 public record RequestContext(
         Caller caller,
@@ -27,7 +31,8 @@ public record RequestContext(
         boolean isCounted,
         CompletableFuture<Void> cancelled,
         List<Need> audited,
-        boolean acceptsAnyReplica) {
+        boolean acceptsAnyReplica,
+        ReadAllowance allowance) {
 
     /** Used if a caller sets no deadline. */
     public static final Duration DEADLINE_DEFAULT = Duration.ofMinutes(1);
@@ -43,7 +48,7 @@ public record RequestContext(
             boolean isForwarded,
             boolean isCounted,
             CompletableFuture<Void> cancelled) {
-        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of(), false);
+        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of(), false, Grant.UNLIMITED);
     }
 
     /** The context of a request that a node makes on its own behalf. */
@@ -64,7 +69,7 @@ public record RequestContext(
     /** The same context for a part of the work that can end earlier, such as a stream that is closed. */
     public RequestContext until(CompletableFuture<Void> end) {
         return new RequestContext(
-                caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited, acceptsAnyReplica);
+                caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited, acceptsAnyReplica, allowance);
     }
 
     /** The same context with another deadline, which begins now. For one request of a stream. */
@@ -77,7 +82,8 @@ public record RequestContext(
                 isCounted,
                 cancelled,
                 audited,
-                acceptsAnyReplica);
+                acceptsAnyReplica,
+                allowance);
     }
 
     /** The same context with the default deadline from now on, for a request that may have taken long to arrive. */
@@ -88,14 +94,48 @@ public record RequestContext(
     /** The same context for the further steps of a request that is in the audit log, so that they add no second line. */
     public RequestContext auditedFor(List<Need> needs) {
         return new RequestContext(
-                caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, needs, acceptsAnyReplica);
+                caller,
+                from,
+                callerDeadlineNanos,
+                isForwarded,
+                isCounted,
+                cancelled,
+                needs,
+                acceptsAnyReplica,
+                allowance);
+    }
+
+    public RequestContext withAllowance(ReadAllowance other) {
+        return new RequestContext(
+                caller,
+                from,
+                callerDeadlineNanos,
+                isForwarded,
+                isCounted,
+                cancelled,
+                audited,
+                acceptsAnyReplica,
+                other);
+    }
+
+    /** Runs a read as {@link ReadAllowance#read} does. It waits for memory as long as the caller waits. */
+    public <T> CompletableFuture<T> withMemory(long bytesMax, Function<Grant, CompletableFuture<T>> read) {
+        return allowance.read(bytesMax, callerDeadlineNanos - System.nanoTime(), cancelled, read);
     }
 
     public RequestContext withAnyReplica(boolean accepts) {
         return accepts == acceptsAnyReplica
                 ? this
                 : new RequestContext(
-                        caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, audited, accepts);
+                        caller,
+                        from,
+                        callerDeadlineNanos,
+                        isForwarded,
+                        isCounted,
+                        cancelled,
+                        audited,
+                        accepts,
+                        allowance);
     }
 
     /**

@@ -17,7 +17,7 @@ public final class Recipient {
 
     // Guarded by the budget.
     /** Outlasts a request, so that a client that polls keeps its place among the waiters. */
-    final Map<SizeClass, Long> unservedSinceNanos = new HashMap<>();
+    final Map<SizeClass, Waiters.Arrival> unservedSince = new HashMap<>();
 
     long heldBytes;
     volatile boolean isSlow;

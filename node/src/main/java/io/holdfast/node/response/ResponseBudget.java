@@ -2,7 +2,7 @@ package io.holdfast.node.response;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.response.SizeClass.Waiter;
+import io.holdfast.node.response.Waiters.Waiter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +22,9 @@ public final class ResponseBudget {
     /** Less is not worth a read. */
     public static final int GRANT_BYTES_MIN = 4 << 10;
 
+    /** The largest response of the smallest class. */
+    public static final int SMALL_BYTES = 32 << 10;
+
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A client is slow if a response waits for it this long. */
@@ -31,7 +34,7 @@ public final class ResponseBudget {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MemoryShare share;
-    private final Executor executor;
+    final Executor executor;
     private final Timer timer;
     private final List<SizeClass> classes;
     private final AtomicBoolean isShareShort = new AtomicBoolean();
@@ -48,7 +51,7 @@ public final class ResponseBudget {
         this.executor = executor;
         this.timer = timer;
         this.classes = List.of(
-                new SizeClass(32 << 10, 2, share),
+                new SizeClass(SMALL_BYTES, 2, share),
                 new SizeClass(512 << 10, 1, share),
                 new SizeClass(4 << 20, 2, share),
                 new SizeClass(Long.MAX_VALUE, 3, share));
@@ -77,7 +80,7 @@ public final class ResponseBudget {
             granted = own.tryReserve(recipient, least);
         }
         if (granted != null) {
-            recipient.unservedSinceNanos.remove(own);
+            recipient.unservedSince.remove(own);
         }
         return granted;
     }
@@ -101,7 +104,7 @@ public final class ResponseBudget {
         }
         long bytes = least(bytesMin, bytesMax);
         SizeClass own = classOf(bytes);
-        long since = recipient.unservedSinceNanos.computeIfAbsent(own, first -> timer.nanoTime());
+        Waiters.Arrival since = recipient.unservedSince.computeIfAbsent(own, first -> own.arrive(timer.nanoTime()));
         Waiter waiter =
                 new Waiter(recipient, own.account(recipient), bytes, since, waitersSoFar++, new CompletableFuture<>());
         waiter.granted().whenComplete((granted, failure) -> {
@@ -136,7 +139,7 @@ public final class ResponseBudget {
     }
 
     private void grant(Waiter waiter, Reservation granted) {
-        waiter.recipient().unservedSinceNanos.remove(waiter.account().sizeClass());
+        waiter.recipient().unservedSince.remove(waiter.account().sizeClass());
         unlessStopping(() -> executor.execute(() -> {
             if (!waiter.granted().complete(granted)) {
                 granted.close();
@@ -230,7 +233,7 @@ public final class ResponseBudget {
     private synchronized long awaitedBytes(SizeClass sizeClass, boolean alsoBySlow, long now) {
         return sizeClass
                 .waiters()
-                .filter(one -> now - one.sinceNanos() >= PATIENCE_NANOS && (alsoBySlow || !one.recipient().isSlow))
+                .filter(one -> now - one.arrival().nanos() >= PATIENCE_NANOS && (alsoBySlow || !one.recipient().isSlow))
                 .mapToLong(Waiter::bytes)
                 .sum();
     }

@@ -1,12 +1,12 @@
 package io.holdfast.node.response;
 
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.response.Waiters.Arrival;
+import io.holdfast.node.response.Waiters.Waiter;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class SizeClass {
-    private static final Comparator<Waiter> BY_AGE =
-            Comparator.comparingLong(Waiter::sinceNanos).thenComparingLong(Waiter::number);
+    private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     final long responseBytesMax;
     private final int eighths;
     private final MemoryShare share;
     private final Map<String, Long> heldByOwner = new HashMap<>();
-    private final Map<Account, NavigableSet<Waiter>> waiters = new HashMap<>();
+    private final Map<Account, Waiters> waiters = new HashMap<>();
     private long heldBytes;
     private long demotedBytes;
-    private boolean servesNewest = true;
+    private long turn;
+    private @Nullable Arrival lastArrival;
 
     /** Under which limits memory is held or awaited. */
     record Account(SizeClass sizeClass, String owner, boolean isDemoted) {
@@ -40,14 +40,6 @@ final class SizeClass {
             return new Account(sizeClass, owner, true);
         }
     }
-
-    record Waiter(
-            Recipient recipient,
-            Account account,
-            long bytes,
-            long sinceNanos,
-            long number,
-            CompletableFuture<Reservation> granted) {}
 
     /** @param eighths its part of the share */
     SizeClass(long responseBytesMax, int eighths, MemoryShare share) {
@@ -114,16 +106,21 @@ final class SizeClass {
         }
     }
 
+    Arrival arrive(long nowNanos) {
+        lastArrival = new Arrival(nowNanos, lastArrival == null || nowNanos - lastArrival.nanos() >= ALONE_NANOS);
+        return lastArrival;
+    }
+
     void enqueue(Waiter waiter) {
-        enqueue(waiter.account, waiter);
+        enqueue(waiter.account(), waiter);
     }
 
     private void enqueue(Account account, Waiter waiter) {
-        waiters.computeIfAbsent(account, first -> new TreeSet<>(BY_AGE)).add(waiter);
+        waiters.computeIfAbsent(account, first -> new Waiters()).add(waiter);
     }
 
     void remove(Waiter waiter) {
-        for (Account account : new Account[] {waiter.account, waiter.account.demoted()}) {
+        for (Account account : new Account[] {waiter.account(), waiter.account().demoted()}) {
             waiters.computeIfPresent(account, (same, line) -> line.remove(waiter) && line.isEmpty() ? null : line);
         }
     }
@@ -133,32 +130,30 @@ final class SizeClass {
     }
 
     Stream<Waiter> waiters() {
-        return waiters.values().stream().flatMap(NavigableSet::stream);
+        return waiters.values().stream().flatMap(Waiters::stream);
     }
 
-    /** The newest and the oldest waiter take turns: a new client need not wait for a crowd that does not read, and nobody starves. */
     void serve(BiConsumer<Waiter, Reservation> grant) {
         for (var next = nextAccount(); next != null; next = nextAccount()) {
             Account account = next.getKey();
-            Waiter waiter =
-                    servesNewest ? next.getValue().last() : next.getValue().first();
-            if (!account.isDemoted && isDemoted(waiter.recipient)) {
+            Waiter waiter = next.getValue().next(turn);
+            if (!account.isDemoted && isDemoted(waiter.recipient())) {
                 remove(waiter);
                 enqueue(account.demoted(), waiter);
                 continue;
             }
-            Reservation granted = tryGrant(waiter.recipient, account, waiter.bytes);
+            Reservation granted = tryGrant(waiter.recipient(), account, waiter.bytes());
             if (granted == null) {
                 return;
             }
             remove(waiter);
-            servesNewest = !servesNewest;
+            turn++;
             grant.accept(waiter, granted);
         }
     }
 
     /** The waiters of the owner who holds least. Demoted ones come last, unless they hold nothing at all. */
-    private Map.@Nullable Entry<Account, NavigableSet<Waiter>> nextAccount() {
+    private Map.@Nullable Entry<Account, Waiters> nextAccount() {
         if (waiters.isEmpty()) {
             return null;
         }

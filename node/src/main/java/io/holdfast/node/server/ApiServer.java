@@ -13,6 +13,7 @@ import io.holdfast.node.request.Authenticator;
 import io.holdfast.node.request.Dialect;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.tls.NodeTls;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -55,7 +56,12 @@ public final class ApiServer implements ApiRegistry, Closeable {
      * @param memory for the requests of clients
      */
     public ApiServer(
-            NodeConfig config, Executor executor, ApiService hello, @Nullable NodeTls tls, InboundMemory memory)
+            NodeConfig config,
+            Executor executor,
+            ApiService hello,
+            @Nullable NodeTls tls,
+            InboundMemory memory,
+            ResponseBudget responses)
             throws IOException {
         clientCalls = new GrpcCalls(false, executor);
         nodeCalls = new GrpcCalls(true, executor);
@@ -75,7 +81,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     List.of(
                             clientCalls.authenticated(health.getHealthService()),
                             clientCalls.authenticated(ProtoReflectionServiceV1.newInstance())),
-                    new ConnectionFilter(connections),
+                    new ConnectionFilter(connections, responses),
                     memory);
             nodes = new GrpcPort(
                     config,

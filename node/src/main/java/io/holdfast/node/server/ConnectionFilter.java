@@ -6,6 +6,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.request.UserConnections.Connection;
+import io.holdfast.node.response.Recipient;
+import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.tls.ResumedSessions;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** Tells {@link UserConnections} when gRPC clients connect and disconnect, and disregards expired certificates. */
 final class ConnectionFilter extends ServerTransportFilter {
     private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("connection");
+    private static final Attributes.Key<Recipient> RECIPIENT = Attributes.Key.create("recipient");
 
     private final UserConnections connections;
+    private final ResponseBudget responses;
 
-    ConnectionFilter(UserConnections connections) {
+    ConnectionFilter(UserConnections connections, ResponseBudget responses) {
+        this.responses = responses;
         this.connections = connections;
     }
 
@@ -25,9 +30,20 @@ final class ConnectionFilter extends ServerTransportFilter {
         return call.getAttributes().get(CONNECTION);
     }
 
+    /** Null on the port for other nodes. */
+    static @Nullable Recipient recipientOf(ServerCall<?, ?> call) {
+        return call.getAttributes().get(RECIPIENT);
+    }
+
     @Override
     public Attributes transportReady(Attributes attributes) {
-        Attributes.Builder ready = attributes.toBuilder().set(CONNECTION, connections.opened());
+        Connection connection = connections.opened();
+        Attributes.Builder ready = attributes.toBuilder()
+                .set(CONNECTION, connection)
+                .set(
+                        RECIPIENT,
+                        responses.recipient(
+                                () -> "grpc/" + connection.lastUser().name()));
         SSLSession tls = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         if (tls != null && ResumedSessions.hasExpiredCertificate(tls)) {
             ready.discard(Grpc.TRANSPORT_ATTR_SSL_SESSION); // its calls are anonymous

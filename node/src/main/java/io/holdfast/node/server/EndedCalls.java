@@ -37,6 +37,7 @@ final class EndedCalls implements InternalProtocolNegotiator.ProtocolNegotiator 
                 }
             }
         });
+        StreamOutlets.watch(grpc);
         return negotiator.newHandler(grpc);
     }
 

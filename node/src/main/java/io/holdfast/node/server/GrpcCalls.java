@@ -27,6 +27,8 @@ import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UserConnections.Connection;
+import io.holdfast.node.response.Recipient;
+import io.holdfast.node.response.ResponseSlot;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -97,7 +99,7 @@ final class GrpcCalls {
                         .setOnCancelHandler(() -> context.cancelled().complete(null));
                 answer(to, isRead, dialect, response(one, hasDeadline ? context : context.afterUpload(), request));
             });
-            return new OutsideContext<>(handler.startCall(call, headers));
+            return new OutsideContext<>(CountedCall.start(handler, call, headers, context));
         });
     }
 
@@ -115,7 +117,7 @@ final class GrpcCalls {
                     })
                     : ServerCalls.asyncBidiStreamingCall(
                             to -> GrpcStream.open(one.operation(), context, to, dialect.errors()));
-            return new OutsideContext<>(handler.startCall(call, headers));
+            return new OutsideContext<>(CountedCall.start(handler, call, headers, context));
         });
     }
 
@@ -147,6 +149,7 @@ final class GrpcCalls {
             close(call, dialect.errors().apply(refusal));
             return null;
         }
+        Recipient recipient = ConnectionFilter.recipientOf(call);
         return new RequestContext(
                         caller,
                         from,
@@ -154,6 +157,7 @@ final class GrpcCalls {
                         forwardedFor != null,
                         false,
                         new CompletableFuture<>())
+                .withAllowance(recipient == null ? Forwarder.grantOf(headers) : new ResponseSlot(recipient, 1))
                 .withAnyReplica(AnyReplica.isAccepted(call.getMethodDescriptor(), headers));
     }
 

@@ -82,7 +82,7 @@ final class GrpcPort implements Closeable {
                 .fallbackHandlerRegistry(services);
         always.forEach(builder::addService);
         if (filter != null) {
-            builder.addTransportFilter(filter);
+            builder.addTransportFilter(filter).addStreamTracerFactory(new StreamOutlets());
         }
         if (memory != null) {
             CallMemory.limit(builder, memory, port, executor);

@@ -37,19 +37,24 @@ public final class SocketOutlet extends ChannelOutboundHandlerAdapter implements
     /** As of the call before. */
     @Override
     public long sentBytes() {
-        channel.eventLoop().submit(this::measure);
+        channel.eventLoop().execute(this::measure);
         return sentBytes;
     }
 
-    private long measure() throws Exception {
+    /** Returns how many bytes the kernel has taken. On the event loop. */
+    public long measure() {
         writeWhatFits(channel);
         ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
         long[] sent = {flushedBytes};
         if (waiting != null) {
-            waiting.forEachFlushedMessage(message -> {
-                sent[0] -= bytesOf(message);
-                return true;
-            });
+            try {
+                waiting.forEachFlushedMessage(message -> {
+                    sent[0] -= bytesOf(message);
+                    return true;
+                });
+            } catch (Exception e) {
+                throw new IllegalStateException("only the visitor can throw", e);
+            }
         }
         sentBytes = sent[0];
         return sent[0];

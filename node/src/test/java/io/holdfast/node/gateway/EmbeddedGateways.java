@@ -107,7 +107,8 @@ public final class EmbeddedGateways {
 
     /** A socket that shares no limit with others. */
     public static ClientSocket socket() {
-        return new ClientSocket(new EmbeddedChannel(), new UserConnections(), TestInbound.ample().memory);
+        return new ClientSocket(
+                new EmbeddedChannel(), new UserConnections(), TestInbound.ample().memory, TestResponses.ample());
     }
 
     public GatewayConnection connect(EmbeddedChannel channel, RequestGateway gateway) {
@@ -116,7 +117,11 @@ public final class EmbeddedGateways {
 
     public GatewayConnection connect(EmbeddedChannel channel, RequestGateway gateway, Executor pool) {
         GatewayConnection connection = new GatewayConnection(
-                new ClientSocket(channel, users, inbound.memory), gateway, logins, guard.rates(), pool);
+                new ClientSocket(channel, users, inbound.memory, TestResponses.ample()),
+                gateway,
+                logins,
+                guard.rates(),
+                pool);
 
         channel.pipeline().fireChannelActive();
         return connection;
@@ -130,7 +135,7 @@ public final class EmbeddedGateways {
     public CommandConnection connectCommands(
             EmbeddedChannel channel, CommandGateway gateway, WebSocketUse overWebSocket) {
         CommandConnection connection = new CommandConnection(
-                new ClientSocket(channel, users, inbound.memory),
+                new ClientSocket(channel, users, inbound.memory, TestResponses.ample()),
                 gateway,
                 overWebSocket,
                 logins,

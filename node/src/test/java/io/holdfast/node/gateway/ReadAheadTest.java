@@ -3,8 +3,10 @@ package io.holdfast.node.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.Counter;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.gateway.ReadAhead.Position;
+import io.holdfast.node.response.Grant;
 import io.holdfast.storage.log.BufferPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,8 +25,9 @@ class ReadAheadTest {
     private static final StoredBatches LATE = new StoredBatches(ByteBuffer.allocate(0), 2);
 
     private final Counter usedBytes = new Counter();
-    private final ResponseBuffers buffers = new ResponseBuffers(List.of(new BufferPool(100, 10)), usedBytes);
-    private final ResponseMemory response = new ResponseMemory(buffers);
+    private final ResponseBuffers buffers =
+            new ResponseBuffers(List.of(new BufferPool(100, 10)), usedBytes, MemoryShare.of(1 << 20));
+    private final ResponseMemory response = new ResponseMemory(buffers, Grant.UNLIMITED, true);
     private final List<Runnable> expiries = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1) {
         @Override

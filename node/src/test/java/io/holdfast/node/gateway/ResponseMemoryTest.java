@@ -3,9 +3,11 @@ package io.holdfast.node.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.Counter;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
+import io.holdfast.node.response.Grant;
 import io.holdfast.storage.log.BufferPool;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -18,9 +20,9 @@ import org.junit.jupiter.api.Test;
 
 class ResponseMemoryTest {
     private final Counter usedBytes = new Counter();
-    private final ResponseBuffers buffers =
-            new ResponseBuffers(List.of(new BufferPool(10, 1), new BufferPool(1000, 1)), usedBytes);
-    private final ResponseMemory memory = new ResponseMemory(buffers);
+    private final ResponseBuffers buffers = new ResponseBuffers(
+            List.of(new BufferPool(10, 1), new BufferPool(1000, 1)), usedBytes, MemoryShare.of(1 << 20));
+    private final ResponseMemory memory = new ResponseMemory(buffers, Grant.UNLIMITED, true);
 
     @Test
     void shouldPutSmallReadsIntoOneBuffer() {
@@ -34,7 +36,7 @@ class ResponseMemoryTest {
 
     @Test
     void shouldUseTheHeapWhileNoBufferIsFree() {
-        ResponseMemory other = new ResponseMemory(buffers);
+        ResponseMemory other = new ResponseMemory(buffers, Grant.UNLIMITED, true);
         assertThat(memory.take(1001).isDirect()).isFalse();
         assertThat(memory.take(11).isDirect()).isTrue();
         assertThat(other.take(11).isDirect()).isFalse();

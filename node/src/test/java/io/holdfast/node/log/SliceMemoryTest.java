@@ -2,11 +2,12 @@ package io.holdfast.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class SliceMemoryTest {
-    private final SliceMemory memory = new SliceMemory(100, 2);
+    private final SliceMemory memory = new SliceMemory(100, 2, MemoryShare.of(1000));
 
     @Test
     void shouldUseABufferAgainWhenNobodyReadsItAnyMoreAndNotBefore() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.IntactReplicas;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.StoredRecord;
@@ -115,7 +116,12 @@ class FollowerTest implements Follower.ResponseSource {
     }
 
     @Override
-    public CompletableFuture<ReadResponse> read(int partition, long offset) {
+    public RequestContext nextRequest() {
+        return RequestContext.ofNode(1);
+    }
+
+    @Override
+    public CompletableFuture<ReadResponse> read(RequestContext context, int partition, long offset) {
         reads++;
         if (!refusals.isEmpty()) {
             return CompletableFuture.failedFuture(refusals.remove());

@@ -35,8 +35,9 @@ class LastValueMergeTest {
             LastValueMerge merge = topic.merge();
             Subject after = null;
             for (boolean hasMore = true; hasMore; ) {
-                LastValueMerge.Page page =
-                        merge.page(after).exceptionally(failure -> null).join();
+                LastValueMerge.Page page = merge.page(after, LastValueMerge.PAGE_BYTES)
+                        .exceptionally(failure -> null)
+                        .join();
                 if (page != null) {
                     assertThat(page.records().values().stream()
                                     .mapToLong(StoredRecord::getSerializedSize)
@@ -90,7 +91,8 @@ class LastValueMergeTest {
         }
 
         LastValueMerge merge() {
-            return new LastValueMerge(TopicPartition.getDefaultInstance(), List.of(">"), ends, this::read);
+            return new LastValueMerge(
+                    TopicPartition.getDefaultInstance(), List.of(">"), ends, (request, grant) -> read(request));
         }
 
         private CompletableFuture<ReadLastValuesResponse> read(ReadLastValuesRequest request) {

@@ -30,6 +30,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.TestInbound;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RestoreBatchesResponse;
@@ -61,7 +62,12 @@ class ApiServerTest {
                 Map.of(),
                 List.of("listen.host=127.0.0.1", "listen.api-port=" + free(), "listen.node-port=" + free()));
         server = new ApiServer(
-                config, Runnable::run, empty(NodeServiceGrpc.getServiceDescriptor()), null, TestInbound.ample().memory);
+                config,
+                Runnable::run,
+                empty(NodeServiceGrpc.getServiceDescriptor()),
+                null,
+                TestInbound.ample().memory,
+                TestResponses.ample());
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     seen.set(context);

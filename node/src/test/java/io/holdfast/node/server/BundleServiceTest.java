@@ -18,6 +18,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.TestInbound;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.RestoreBatchesRequest;
@@ -72,7 +73,8 @@ class BundleServiceTest {
         NodeServiceGrpc.getServiceDescriptor()
                 .getMethods()
                 .forEach(method -> hello.unary(method, (context, request) -> new CompletableFuture<>()));
-        server = new ApiServer(config, Runnable::run, hello.build(), null, TestInbound.ample().memory);
+        server = new ApiServer(
+                config, Runnable::run, hello.build(), null, TestInbound.ample().memory, TestResponses.ample());
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     Arrived one = new Arrived(context, request.getPartition().getTopic(), new CompletableFuture<>());

@@ -14,6 +14,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.TestInbound;
 import io.holdfast.node.request.UploadMemory.Upload;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.BackupServiceGrpc.BackupServiceFutureStub;
 import io.holdfast.v1.RestoreBatchesRequest;
@@ -58,7 +59,7 @@ class CallMemoryTest {
                 List.of("listen.host=127.0.0.1", "listen.api-port=" + free(), "listen.node-port=" + free()));
         ApiService hello =
                 ApiService.of(ServiceDescriptor.newBuilder("hello").build()).build();
-        server = new ApiServer(config, executor, hello, null, inbound.memory);
+        server = new ApiServer(config, executor, hello, null, inbound.memory, TestResponses.ample());
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     CompletableFuture<RestoreBatchesResponse> response = new CompletableFuture<>();

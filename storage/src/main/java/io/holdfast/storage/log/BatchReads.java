@@ -37,6 +37,7 @@ final class BatchReads {
         Chosen chosen = choose(segment, from, limit, bytesMax, removed);
         ReadMemory into = memory;
         while (!chosen.entries.isEmpty()) {
+            memory.admit(chosen.bytes);
             ByteBuffer bytes = readBatches(segment, chosen, into);
             LogSlice slice = chosen.lacksRecords
                     ? without(removed, chosen, bytes, into)

@@ -13,4 +13,7 @@ public interface ReadMemory {
 
     /** A buffer inside or outside the heap, with position 0 and this many bytes. Its content is undefined. */
     ByteBuffer take(int bytes);
+
+    /** Learns the size of the batches before they are read. An exception prevents the read. */
+    default void admit(int batchBytes) {}
 }

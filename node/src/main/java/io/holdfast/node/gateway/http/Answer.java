@@ -3,10 +3,12 @@ package io.holdfast.node.gateway.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.node.gateway.ClientSocket;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,16 @@ record Answer(
 
     /** @param json in one line; it gets a line break, for terminals */
     static Answer json(byte[] json) {
-        return of(200, JSON, Bytes.concat(json, new byte[] {'\n'}));
+        return json(UnsafeByteOperations.unsafeWrap(json));
+    }
+
+    static Answer json(ByteString json) {
+        return new Answer(200, JSON, json.concat(ByteString.copyFromUtf8("\n")), Map.of(), null, null);
+    }
+
+    /** Without a copy. */
+    static ByteBuf buffer(ByteString bytes) {
+        return Unpooled.wrappedBuffer(bytes.asReadOnlyByteBufferList().toArray(ByteBuffer[]::new));
     }
 
     static Answer events(Consumer<EventStream> stream) {

@@ -72,7 +72,7 @@ final class Callers {
 
     /** The context for a call of the request's sender. Throws as {@link #of(RequestHead)}. */
     RequestContext context(RequestHead head) {
-        return head.socket().context(of(head));
+        return head.socket().jsonResponse().reserving(head.socket().context(of(head)));
     }
 
     /** @throws Refusal if the sender may not read the metrics */

@@ -13,6 +13,8 @@ final class Event {
     /** The whole answer if the node cannot send events now: the client connects again after a second. */
     static final String RECONNECT = "retry: 1000\n\n";
 
+    static final String END = "\n\n";
+
     private Event() {}
 
     /** Tells the client from where it can go on, before the first record. */
@@ -29,7 +31,12 @@ final class Event {
      * @param json in one line
      */
     static String of(String id, byte[] json) {
-        return (id.isEmpty() ? "" : "id: " + id + "\n") + "data: " + new String(json, UTF_8) + "\n\n";
+        return start(id) + new String(json, UTF_8) + END;
+    }
+
+    /** What comes before the data. */
+    static String start(String id) {
+        return (id.isEmpty() ? "" : "id: " + id + "\n") + "data: ";
     }
 
     /** Says that the log has deleted records before the client received them: those from an offset to before another. */

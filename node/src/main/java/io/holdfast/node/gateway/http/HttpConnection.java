@@ -2,8 +2,8 @@ package io.holdfast.node.gateway.http;
 
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.RequestBody;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -226,22 +226,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             addHeaders(response.headers(), answer);
             HttpUtil.setTransferEncodingChunked(response, true);
             channel.writeAndFlush(response);
-            EventStream events = new EventStream(channel, socket.closed());
+            EventStream events = new EventStream(channel, socket.closed(), socket.jsonResponse()::holdUntil);
             stream = events;
             answer.stream().accept(events);
             return;
         }
-        closeAfter(timeouts.answer());
-        DefaultFullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1,
-                status,
-                Unpooled.wrappedBuffer(answer.body().asReadOnlyByteBuffer()));
+        stopTimeout();
+        DefaultFullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Answer.buffer(answer.body()));
         addHeaders(response.headers(), answer);
         if (answer.status() != HttpResponseStatus.NOT_MODIFIED.code()) {
             HttpUtil.setContentLength(response, answer.body().size());
         }
         HttpUtil.setKeepAlive(response, keepAlive);
-        channel.writeAndFlush(response).addListener(sent -> {
+        ChannelFuture written = channel.writeAndFlush(response);
+        socket.jsonResponse().holdUntil(written, answer.body().size());
+        if (!written.isDone()) {
+            closeUnlessRead(written, -1);
+        }
+        written.addListener(sent -> {
             if (keepAlive && sent.isSuccess()) {
                 state = State.IDLE;
                 closeAfter(timeouts.idle());
@@ -250,6 +253,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 channel.close();
             }
         });
+    }
+
+    /** An answer may take any time while the client reads it. */
+    private void closeUnlessRead(ChannelFuture written, long sentBefore) {
+        long sent = socket.sentBytes();
+        if (sent == sentBefore) {
+            channel.close();
+        } else if (!written.isDone()) {
+            timeout = channel.eventLoop()
+                    .schedule(
+                            () -> closeUnlessRead(written, sent),
+                            timeouts.answer().toMillis(),
+                            TimeUnit.MILLISECONDS);
+        }
     }
 
     /** A client must wait for this answer. Whatever else it has sent is lost. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.http;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
@@ -67,7 +68,12 @@ final class JsonCall<Q, R> {
             if (isPlain) {
                 PlainRecord.checkStored(response);
             }
-            return typed.withZone(Answer.json(json.bytes(response)));
+            ByteString.Output text = ByteString.newOutput();
+            json.writeTo(text, response);
+            if (call.method().isSafe()) {
+                head.socket().jsonResponse().checkFits(text.size());
+            }
+            return typed.withZone(Answer.json(text.toByteString()));
         });
     }
 

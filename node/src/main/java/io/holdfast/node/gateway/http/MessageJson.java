@@ -17,6 +17,8 @@ import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Base64;
@@ -29,6 +31,9 @@ import java.util.List;
 final class MessageJson {
     private static final JsonFactory FACTORY = new JsonFactory();
 
+    /** A longer text is converted piece by piece. */
+    private static final int COPIED_BYTES_MAX = 64 << 10;
+
     private final RecordFormat format;
 
     MessageJson(RecordFormat format) {
@@ -37,12 +42,17 @@ final class MessageJson {
 
     byte[] bytes(Message message) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        writeTo(bytes, message);
+        return bytes.toByteArray();
+    }
+
+    /** @param bytes in memory */
+    void writeTo(OutputStream bytes, Message message) {
         try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
             write(out, message);
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be written", e);
         }
-        return bytes.toByteArray();
     }
 
     private void write(JsonGenerator out, Message message) throws IOException {
@@ -111,7 +121,13 @@ final class MessageJson {
 
     private void writeRecordBytes(JsonGenerator out, String name, ByteString bytes) throws IOException {
         if (format == RecordFormat.BASE64 || !bytes.isValidUtf8()) {
-            out.writeStringField(name + "Base64", base64(bytes));
+            out.writeFieldName(name + "Base64");
+            out.writeBinary(bytes.newInput(), bytes.size());
+            return;
+        }
+        if (format == RecordFormat.TEXT && bytes.size() > COPIED_BYTES_MAX) {
+            out.writeFieldName(name);
+            out.writeString(new InputStreamReader(bytes.newInput(), UTF_8), -1);
             return;
         }
         String text = bytes.toString(UTF_8);

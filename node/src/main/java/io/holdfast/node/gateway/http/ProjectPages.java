@@ -62,8 +62,10 @@ final class ProjectPages implements Pages {
     public Opened open(RequestHead head) {
         sites.check(head);
         String authorization = dialect.authorization(head.headers()::get);
-        RequestContext context =
-                head.socket().context(authorization == null ? callers.of(head) : callers.of(head, authorization));
+        RequestContext context = head.socket()
+                .jsonResponse()
+                .reserving(head.socket()
+                        .context(authorization == null ? callers.of(head) : callers.of(head, authorization)));
         // Java's HTTP client cannot send PATCH.
         HttpMethod method = head.method().equals(HttpMethod.POST)
                         && head.header("X-HTTP-Method-Override").equals("PATCH")

@@ -29,7 +29,7 @@ final class SubjectEvents implements GatewayStream.Receiver<SubscribeResponse> {
     // Guarded by this object.
     private @Nullable EventStream stream;
     /** Events that wait for the stream. */
-    private final StringBuilder unsent = new StringBuilder();
+    private final EventBatch unsent = new EventBatch();
 
     private String position = "";
     private String sentPosition = "";
@@ -83,13 +83,15 @@ final class SubjectEvents implements GatewayStream.Receiver<SubscribeResponse> {
             unsent.append(Event.dropped(response.getDropped()));
         }
         for (SubjectMessage message : response.getMessagesList()) {
-            byte[] data = json.bytes(message.toBuilder().clearPosition().build());
-            unsent.append(Event.of(id(message.getPosition()), data));
+            unsent.append(
+                    id(message.getPosition()),
+                    json,
+                    message.toBuilder().clearPosition().build());
         }
         for (MissedRecords missed : response.getMissedList()) {
             unsent.append(Event.deleted(id(position), missed));
         }
-        if (unsent.isEmpty()) {
+        if (unsent.size() == 0) {
             unsent.append(position.equals(sentPosition) ? Event.HEARTBEAT : Event.position(id(position)));
         }
         flush();
@@ -118,9 +120,7 @@ final class SubjectEvents implements GatewayStream.Receiver<SubscribeResponse> {
         if (stream == null) {
             return;
         }
-        stream.send(unsent.toString());
-        unsent.setLength(0);
-        unsent.trimToSize();
+        stream.send(unsent.take());
         if (hasEnded) {
             stream.end();
         }

@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param first until the headers of the first request, encryption included
  * @param idle until the headers of a later request
  * @param body until the body of a request begins, and for all of a refused one
- * @param answer for receiving an answer
+ * @param answer without reading any of an answer
  */
 record Timeouts(Duration first, Duration idle, Duration body, Duration answer) {
     static final Timeouts DEFAULT =

@@ -35,7 +35,7 @@ final class TopicFollow implements Follower.ResponseSource {
     private static final int BYTES_MAX = 256 << 10;
     private static final int BYTES_MIN = 16 << 10;
     /** Of events that are sent at once. The records that are left are read again. */
-    private static final int CHARACTERS_MAX = 1 << 20;
+    private static final int EVENT_BYTES_MAX = 1 << 20;
 
     private static final int ROUND_SECONDS = 5;
 
@@ -137,7 +137,7 @@ final class TopicFollow implements Follower.ResponseSource {
     }
 
     @Override
-    public CompletableFuture<ReadResponse> read(int partition, long offset) {
+    public CompletableFuture<ReadResponse> read(RequestContext reserving, int partition, long offset) {
         ReadRequest request = ReadRequest.newBuilder()
                 .setPartition(partition(partition))
                 .setStart(Start.newBuilder().setOffset(offset))
@@ -145,7 +145,7 @@ final class TopicFollow implements Follower.ResponseSource {
                 .setWait(WAIT)
                 .addAllSubjects(choice.subjects)
                 .build();
-        return gateway.operations().call(nextRequest(), LogServiceGrpc.getReadMethod(), request);
+        return gateway.operations().call(reserving, LogServiceGrpc.getReadMethod(), request);
     }
 
     private TopicPartition partition(int partition) {
@@ -156,7 +156,8 @@ final class TopicFollow implements Follower.ResponseSource {
                 .build();
     }
 
-    private RequestContext nextRequest() {
+    @Override
+    public RequestContext nextRequest() {
         return context.withDeadline(RequestContext.DEADLINE_DEFAULT);
     }
 
@@ -184,18 +185,18 @@ final class TopicFollow implements Follower.ResponseSource {
 
     @Override
     public void send(int partition, ReadResponse response) {
-        StringBuilder events = new StringBuilder();
+        EventBatch events = new EventBatch();
         long next = response.getNextOffset();
         for (StoredRecord record : response.getRecordsList()) {
-            if (events.length() > CHARACTERS_MAX) { // the positions can be much longer than the records
+            if (events.size() > EVENT_BYTES_MAX) { // the positions can be much longer than the records
                 next = record.getOffset();
                 break;
             }
             positions.next().put(partition, record.getOffset() + 1);
-            events.append(Event.of(positions.id(), json.bytes(record)));
+            events.append(positions.id(), json, record);
         }
         positions.next().put(partition, next);
-        stream.send(events.toString());
+        stream.send(events.take());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway.kafka;
 
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.PendingResponse;
 import io.holdfast.node.gateway.kafka.access.KafkaAcls;
 import io.holdfast.node.gateway.kafka.access.KafkaPasswords;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
@@ -161,13 +162,15 @@ final class KafkaCalls {
     }
 
     /** Completes with null if the client wants no answer; with a failure if only closing the connection is left. */
-    CompletableFuture<? extends @Nullable ApiMessage> answer(KafkaConnection from, KafkaRequest request) {
+    CompletableFuture<? extends @Nullable ApiMessage> answer(
+            KafkaConnection from, KafkaRequest request, PendingResponse memory) {
         short version = request.version();
         ClientSoftware client = new ClientSoftware(from.software(), request.clientId());
         TransactionCall call = new TransactionCall(request.api(), version, client);
         return switch (request.api()) {
             case PRODUCE -> from.produce().produce(from.context(), (ProduceRequestData) request.body(), call);
-            case FETCH -> fetches.fetch(from.context(), (FetchRequestData) request.body(), version, client);
+            case FETCH ->
+                fetches.fetch(memory.reserving(from.context()), (FetchRequestData) request.body(), version, client);
             case LIST_OFFSETS ->
                 lookups.listOffsets(from.context(), (ListOffsetsRequestData) request.body(), version, client);
             case OFFSET_FOR_LEADER_EPOCH ->
@@ -238,7 +241,8 @@ final class KafkaCalls {
                 shareOffsets.alter(from.context(), (AlterShareGroupOffsetsRequestData) request.body());
             case DELETE_SHARE_GROUP_OFFSETS ->
                 shareOffsets.delete(from.context(), (DeleteShareGroupOffsetsRequestData) request.body());
-            case SHARE_FETCH -> from.shares().fetch(from.context(), (ShareFetchRequestData) request.body());
+            case SHARE_FETCH ->
+                from.shares().fetch(memory.reserving(from.context()), (ShareFetchRequestData) request.body());
             case SHARE_ACKNOWLEDGE ->
                 from.shares().acknowledge(from.context(), (ShareAcknowledgeRequestData) request.body());
             case OFFSET_COMMIT -> offsets.commit(from.context(), (OffsetCommitRequestData) request.body());

@@ -15,6 +15,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -137,8 +138,9 @@ final class KafkaConnection implements GatewayConnection.Protocol {
 
     private void run(KafkaRequest request, ClientRequest frame) {
         try {
-            calls.answer(this, request)
-                    .thenCompose(body -> counted(request, body))
+            Supplier<CompletableFuture<@Nullable ByteBuf>> answer =
+                    () -> calls.answer(this, request, frame.memory()).thenCompose(body -> counted(request, body));
+            (request.api().lists() ? frame.memory().whenFits(answer) : answer.get())
                     .whenComplete((response, failure) -> {
                         if (failure != null) {
                             frame.response().completeExceptionally(failure);

@@ -18,6 +18,7 @@ final class RequestOrder {
     private final Executor inOrder;
     private final CompletableFuture<?> closed;
     private CompletableFuture<?> fetchSent = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> listSent = CompletableFuture.completedFuture(null);
     /** Completes when all commits so far have their response, and the requests that waited for them have begun. */
     private CompletableFuture<?> groupTurn = CompletableFuture.completedFuture(null);
 
@@ -33,22 +34,20 @@ final class RequestOrder {
     /**
      * Starts the next request, now or later.
      *
-     * @param answered completes when the request has a response or has failed. It is cancelled for a fetch that never starts
+     * @param answered completes when the request has a response or has failed. It is cancelled for one that never starts
      * @param sent completes when the socket has taken the response; never if the connection closes before
      */
     void begin(KafkaApi api, CompletableFuture<?> answered, CompletableFuture<?> sent, Runnable start) {
         if (api == KafkaApi.FETCH) { // one at a time, since responses are large
-            CompletableFuture.anyOf(fetchSent, closed)
-                    .thenRunAsync(
-                            () -> {
-                                if (closed.isDone()) {
-                                    answered.cancel(false);
-                                } else {
-                                    start.run();
-                                }
-                            },
-                            inOrder);
+            startAfter(fetchSent, answered, start);
             fetchSent = sent;
+        } else if (api.lists() && !AFTER_COMMITS.contains(api)) {
+            if (listSent.isDone()) {
+                start.run();
+            } else {
+                startAfter(listSent, answered, start);
+            }
+            listSent = sent;
         } else if (AFTER_COMMITS.contains(api) && !groupTurn.isDone()) {
             groupTurn = groupTurn.whenCompleteAsync((ok, failure) -> start.run(), inOrder);
         } else {
@@ -57,5 +56,18 @@ final class RequestOrder {
             }
             start.run();
         }
+    }
+
+    private void startAfter(CompletableFuture<?> earlierSent, CompletableFuture<?> answered, Runnable start) {
+        CompletableFuture.anyOf(earlierSent, closed)
+                .thenRunAsync(
+                        () -> {
+                            if (closed.isDone()) {
+                                answered.cancel(false);
+                            } else {
+                                start.run();
+                            }
+                        },
+                        inOrder);
     }
 }

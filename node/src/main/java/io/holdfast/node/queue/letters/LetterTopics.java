@@ -10,6 +10,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.response.Grant;
 import io.holdfast.v1.DeadLetterRange;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
@@ -114,7 +115,8 @@ public final class LetterTopics {
                 .run(
                         context,
                         group,
-                        () -> log.reads().read(group, request, context.deadlineNanos()),
+                        // One call reads many slices, and must not wait for the memory of its own last one.
+                        () -> log.reads().read(context.withAllowance(Grant.UNLIMITED), group, request),
                         leader -> LogServiceGrpc.newFutureStub(leader).read(request));
     }
 

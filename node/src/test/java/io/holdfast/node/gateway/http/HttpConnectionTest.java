@@ -8,6 +8,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.request.TestInbound;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -54,7 +55,7 @@ class HttpConnectionTest {
                                 .setMaxInitialLineLength(200)
                                 .setMaxHeaderSize(500)),
                         new HttpConnection(
-                                new ClientSocket(one, new UserConnections(), inbound.memory),
+                                new ClientSocket(one, new UserConnections(), inbound.memory, TestResponses.ample()),
                                 this::open,
                                 TIMEOUTS,
                                 Runnable::run));

@@ -69,7 +69,7 @@ class LongPositionsTest {
                         new TopicFollow.Choice("topic", Set.of(), List.of()),
                         new Positions(7, next),
                         new MessageJson(RecordFormat.TEXT),
-                        new EventStream(channel, new CompletableFuture<>()))
+                        new EventStream(channel, new CompletableFuture<>(), (written, bytes) -> {}))
                 .start();
         channel.runPendingTasks();
 

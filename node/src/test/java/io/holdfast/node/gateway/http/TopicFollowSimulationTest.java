@@ -207,7 +207,7 @@ class TopicFollowSimulationTest {
             channel = new EmbeddedChannel();
             channel.freezeTime();
             closed = new CompletableFuture<>();
-            stream = new EventStream(channel, closed);
+            stream = new EventStream(channel, closed, (written, bytes) -> {});
             reads = true;
             new TopicFollow(
                             EmbeddedGateways.context(state, operations, channel.eventLoop()),

@@ -44,6 +44,17 @@ final class FetchRound {
         this.bytesLeft = Math.min(request.maxBytes(), RESPONSE_BYTES_MAX);
     }
 
+    /** How many bytes of records a fetch asks for. */
+    static long bytesMax(FetchRequestData request) {
+        long bytes = 0;
+        for (FetchTopic topic : request.topics()) {
+            for (FetchPartition partition : topic.partitions()) {
+                bytes += Math.max(1, partition.partitionMaxBytes());
+            }
+        }
+        return Math.min(bytes, Math.min(request.maxBytes(), RESPONSE_BYTES_MAX));
+    }
+
     /** @param topics finds a topic, or refuses it; returns null for an unknown id */
     CompletableFuture<Void> read(Function<FetchTopic, @Nullable LedTopic> topics) {
         for (FetchTopic asked : request.topics()) {
@@ -101,7 +112,9 @@ final class FetchRound {
 
     /** One after the other: what is left for the next depends on the ones before. */
     private CompletableFuture<Void> readFrom(int first) {
-        for (int i = first; i < parts.size() && bytesLeft > 0; i++) {
+        for (int i = first;
+                i < parts.size() && bytesLeft > 0 && response.memory().hasGrant();
+                i++) {
             Part part = parts.get(i);
             if (part.asked.fetchOffset() != part.partition.end(uncommitted)) {
                 CompletableFuture<Void> read = read(part);
@@ -116,7 +129,8 @@ final class FetchRound {
 
     /** Never fails. */
     private CompletableFuture<Void> read(Part part) {
-        int bytesMax = Math.max(1, Math.min(bytesLeft, part.asked.partitionMaxBytes()));
+        long room = Math.min(bytesLeft, response.memory().bytesLeft());
+        int bytesMax = (int) Math.max(1, Math.min(room, part.asked.partitionMaxBytes()));
         return part.partition
                 .read(part.asked.fetchOffset(), bytesMax, uncommitted, response.memory())
                 .thenAccept(found -> answer(part, found))

@@ -24,6 +24,9 @@ public final class KafkaFetch {
 
     private static final int WAIT_MS_MAX = 30_000;
 
+    /** A client that asks for no wait would otherwise ask again at once, and never be among the waiters. */
+    private static final int MEMORY_WAIT_MS_MIN = 100;
+
     private final GatewayContext gateway;
     private final KafkaTopicIds ids;
 
@@ -42,27 +45,26 @@ public final class KafkaFetch {
         boolean mayWait = request.maxWaitMs() > 0
                 && request.minBytes() > 0
                 && !request.topics().isEmpty();
-        return read(context, request, version, end).thenCompose(first -> {
+        long until = System.nanoTime()
+                + TimeUnit.MILLISECONDS.toNanos(
+                        Math.max(MEMORY_WAIT_MS_MIN, Math.min(request.maxWaitMs(), WAIT_MS_MAX)));
+        return read(context, request, version, end, until).thenCompose(first -> {
             if (first.hasSomething() || !mayWait) {
                 return CompletableFuture.completedFuture(first.response());
             }
             first.discard();
             return untilReadable(first, request.maxWaitMs())
-                    .thenCompose(ok -> read(context, request, version, end))
+                    .thenCompose(ok -> read(context, request, version, end, until))
                     .thenApply(FetchRound::response);
         });
     }
 
     private CompletableFuture<FetchRound> read(
-            RequestContext context, FetchRequestData request, short version, LogEnd end) {
-        FetchRound round = new FetchRound(request, end, gateway.partitions().newMemory());
-        return CompletableFuture.completedFuture(round) // so that an exception is one of the future
-                .thenCompose(now -> round.read(asked -> topic(context, asked, version)))
-                .thenApply(ok -> round)
-                .whenComplete((ok, failure) -> {
-                    if (failure != null) {
-                        round.discard();
-                    }
+            RequestContext context, FetchRequestData request, short version, LogEnd end, long untilNanos) {
+        return gateway.partitions()
+                .withMemory(context, FetchRound.bytesMax(request), untilNanos - System.nanoTime(), memory -> {
+                    FetchRound round = new FetchRound(request, end, memory);
+                    return round.read(asked -> topic(context, asked, version)).thenApply(ok -> round);
                 });
     }
 

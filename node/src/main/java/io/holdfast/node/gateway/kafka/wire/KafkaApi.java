@@ -152,6 +152,31 @@ public enum KafkaApi {
         return this == FETCH || this == SHARE_FETCH;
     }
 
+    /** Whether a short request can have a long response, and can be repeated. */
+    public boolean lists() {
+        return switch (this) {
+            case METADATA,
+                    OFFSET_FETCH,
+                    DESCRIBE_GROUPS,
+                    LIST_GROUPS,
+                    DESCRIBE_ACLS,
+                    DESCRIBE_CONFIGS,
+                    DESCRIBE_LOG_DIRS,
+                    LIST_PARTITION_REASSIGNMENTS,
+                    DESCRIBE_CLIENT_QUOTAS,
+                    DESCRIBE_USER_SCRAM_CREDENTIALS,
+                    DESCRIBE_PRODUCERS,
+                    DESCRIBE_TRANSACTIONS,
+                    LIST_TRANSACTIONS,
+                    CONSUMER_GROUP_DESCRIBE,
+                    LIST_CONFIG_RESOURCES,
+                    DESCRIBE_TOPIC_PARTITIONS,
+                    SHARE_GROUP_DESCRIBE,
+                    DESCRIBE_SHARE_GROUP_OFFSETS -> true;
+            default -> false;
+        };
+    }
+
     ApiMessage newRequest() {
         return request.get();
     }
