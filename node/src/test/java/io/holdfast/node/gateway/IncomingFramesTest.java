@@ -7,6 +7,7 @@ import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.TestInbound;
 import io.holdfast.node.request.UserConnections;
+import io.holdfast.node.response.TestResponses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -36,8 +37,8 @@ class IncomingFramesTest {
 
     private final class Client implements IncomingFrames.Receiver {
         final EmbeddedChannel channel = new EmbeddedChannel();
-        final IncomingFrames frames =
-                new IncomingFrames(new ClientSocket(channel, new UserConnections(), inbound.memory), this);
+        final IncomingFrames frames = new IncomingFrames(
+                new ClientSocket(channel, new UserConnections(), inbound.memory, TestResponses.ample()), this);
         final List<byte[]> requests = new ArrayList<>();
         final List<RequestMemory.Request> held = new ArrayList<>();
         Principal user = Principal.ANONYMOUS;

@@ -96,6 +96,19 @@ class ResponseBudgetTest {
     }
 
     @Test
+    void shouldServeALoneWaiterBetweenTwoCrowds() {
+        crowd(LARGEST, 0);
+        pass(1);
+        CompletableFuture<Reservation> lone = connection().reserve(LARGEST, LARGEST);
+        pass(1);
+        crowd(LARGEST, 0);
+
+        pass(25);
+
+        assertThat(lone).isCompleted();
+    }
+
+    @Test
     void shouldEvictNobodyWhileNobodyWaits() {
         Reader stopped = new Reader(connection(), LARGEST, 0);
 
