@@ -86,7 +86,9 @@ final class PublishPackets {
                 new MqttPublishMessage(
                         new MqttFixedHeader(MqttMessageType.PUBLISH, delivery.isRepeated(), qos, delivery.retain(), 0),
                         new MqttPublishVariableHeader(
-                                SubjectPaths.path(message.subject()), delivery.packetId(), properties),
+                                PacketText.encoded(SubjectPaths.path(message.subject())),
+                                delivery.packetId(),
+                                properties),
                         Unpooled.wrappedBuffer(payload == null || sharedBytes > 0 ? EMPTY : payload)),
                 version);
         return sharedBytes == 0 ? packet : Codec.lengthened(packet, sharedBytes);
@@ -103,10 +105,11 @@ final class PublishPackets {
             properties.add(new IntegerProperty(MqttProperties.PUBLICATION_EXPIRY_INTERVAL, (int) kept.expirySeconds()));
         }
         if (kept.contentType() != null) {
-            properties.add(new StringProperty(MqttProperties.CONTENT_TYPE, kept.contentType()));
+            properties.add(new StringProperty(MqttProperties.CONTENT_TYPE, PacketText.encoded(kept.contentType())));
         }
         if (message.replyTo() != null) {
-            properties.add(new StringProperty(MqttProperties.RESPONSE_TOPIC, SubjectPaths.path(message.replyTo())));
+            properties.add(new StringProperty(
+                    MqttProperties.RESPONSE_TOPIC, PacketText.encoded(SubjectPaths.path(message.replyTo()))));
         }
         if (kept.correlation() != null) {
             properties.add(new BinaryProperty(MqttProperties.CORRELATION_DATA, kept.correlation()));
@@ -115,7 +118,8 @@ final class PublishPackets {
             properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, id));
         }
         for (UserProperty property : kept.user()) {
-            properties.add(new MqttProperties.UserProperty(property.name(), property.value()));
+            properties.add(new MqttProperties.UserProperty(
+                    PacketText.encoded(property.name()), PacketText.encoded(property.value())));
         }
         return properties;
     }

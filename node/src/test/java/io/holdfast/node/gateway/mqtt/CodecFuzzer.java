@@ -84,7 +84,7 @@ public final class CodecFuzzer {
                         PublishPackets.of(delivery, version == MqttVersion.MQTT_5),
                         PublishPackets.sharedPayload(delivery));
                 assertThat((Object) decode(packet, version)).isInstanceOfSatisfying(MqttPublishMessage.class, got -> {
-                    assertThat(got.variableHeader().topicName()).isEqualTo(name);
+                    assertThat(got.variableHeader().topicName()).isEqualTo(PacketText.encoded(name));
                     assertThat(got.variableHeader().packetId()).isEqualTo(packetId);
                     assertThat(ByteBufUtil.getBytes(got.payload()))
                             .isEqualTo(message.record().value());
