@@ -34,6 +34,7 @@ public final class DeclaredNames {
     private static final Pattern RESERVED =
             Pattern.compile("\\.\\.?|__consumer-groups|(__holdfast|_ns\\.).*", Pattern.DOTALL);
     private static final Pattern ESCAPED_ASCII = Pattern.compile(ESCAPE + "([0-7][0-9A-F])");
+    private static final Pattern ESCAPED_BYTES = Pattern.compile("(?:" + ESCAPE + "[0-9A-F]{2})++");
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private DeclaredNames() {}
@@ -54,6 +55,28 @@ public final class DeclaredNames {
         return whole.substring(0, TOPIC_CHARACTERS_MAX - DIGEST.length() - DIGEST_CHARACTERS)
                 + DIGEST
                 + Hashing.sha256().hashString(whole, UTF_8).toString().substring(0, DIGEST_CHARACTERS);
+    }
+
+    /** The name of a queue, with its namespace. */
+    public record QueueAddress(String namespace, String name) {}
+
+    /** Reverses {@link #topic}, unless the topic ends with a digest. */
+    public static QueueAddress queue(String topic) {
+        int dot = topic.startsWith(NAMESPACE) ? topic.indexOf('.', NAMESPACE.length()) : -1;
+        return dot < 0
+                ? new QueueAddress(ROOT, unescaped(topic))
+                : new QueueAddress(
+                        unescaped(topic.substring(NAMESPACE.length(), dot)), unescaped(topic.substring(dot + 1)));
+    }
+
+    private static String unescaped(String name) {
+        if (!name.contains(ESCAPE)) {
+            return name;
+        }
+        return ESCAPED_BYTES
+                .matcher(name)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        new String(HEX.parseHex(found.group().replace(ESCAPE, "")), UTF_8)));
     }
 
     /** The resource of a permission on topics that stands for a queue, or for all whose names begin with what comes before a final *. */

@@ -31,6 +31,16 @@ class DeclaredNamesTest {
     }
 
     @Test
+    void shouldFindTheQueueOfATopic() {
+        for (String namespace : List.of("/", "a.b", "é_-")) {
+            for (String queue : List.of("amq.gen-1", "a:b $é", "_-3A", "_-:", "_ns.a.b", "..")) {
+                assertThat(DeclaredNames.queue(DeclaredNames.topic(namespace, queue)))
+                        .isEqualTo(new DeclaredNames.QueueAddress(namespace, queue));
+            }
+        }
+    }
+
+    @Test
     void shouldGiveEachQueueAValidTopicOfItsOwn() {
         long seed = Long.getLong("holdfast.seed", System.nanoTime());
         Random random = new Random(seed);

@@ -61,6 +61,17 @@ public final class Namespaces implements MetadataSection {
         return loggedByTopic.get(topic) != null;
     }
 
+    /** The logged or temporary queue that has the permissions of this topic; null if there is none. */
+    public @Nullable DeclaredQueue queueOf(String topic) {
+        DeclaredQueue logged = loggedByTopic.get(topic);
+        if (logged != null) {
+            return logged;
+        }
+        DeclaredNames.QueueAddress address = DeclaredNames.queue(topic);
+        Namespace namespace = get(address.namespace());
+        return namespace == null ? null : namespace.queue(address.name());
+    }
+
     /** The declared queue whose progress the group is; null if there is none. */
     public @Nullable DeclaredQueue queueOf(GroupRow group) {
         DeclaredQueue queue = loggedByTopic.get(group.getTopic());

@@ -10,7 +10,9 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +111,13 @@ public final class Namespace {
     public TrackedMap<BindingKey, Binding> bindingsFrom(String source) {
         TrackedMap<BindingKey, Binding> found = bySource.get(source);
         return found == null ? UNBOUND : found;
+    }
+
+    public List<Binding> bindingsTo(String queue) {
+        BindingKey first = BindingKey.first(true, queue);
+        return StreamSupport.stream(bindings.from(first).spliterator(), false)
+                .takeWhile(first::sharesDestination)
+                .toList();
     }
 
     /** Whether a binding leads to the exchange. */

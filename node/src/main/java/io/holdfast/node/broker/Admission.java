@@ -92,18 +92,24 @@ final class Admission {
     }
 
     private Route route(Message message, List<String> keys) {
-        return parts.copies().route(namespace, message.exchange(), keys, message.headers());
+        Route route = parts.copies().route(namespace, message.exchange(), keys, message.headers());
+        boolean passesSubjects = route.reachesSubjects() || route.reachesSubjectsDelayed();
+        return !passesSubjects || keys.stream().allMatch(permits::mayUseKey)
+                ? route
+                : parts.copies().routeWithoutSubscribers(namespace, message.exchange(), keys, message.headers());
     }
 
     private List<Copy> copies(Message message, Route route, List<Subject> inboxes) {
         Copies.Made made = parts.copies().make(message, route);
         List<Copy> copies = made.copies();
+        // A client that has not named the exchange of subjects itself is not refused for the subject.
+        boolean isDirect = ExchangeAccess.isOfSubjects(namespace, message.exchange());
         SubjectCopies.add(
                 parts.node().state().image(),
                 message,
                 route,
                 made,
-                (subject, home) -> permits.allow(subject, home, names(message, subject)));
+                (subject, home) -> permits.allow(subject, home, isDirect));
         inboxes.forEach(inbox ->
                 copies.add(new Copy.Live(new LiveMessage(inbox, SubjectCopies.replyTo(message), made.record()))));
         checkSize(made.record(), copies);
@@ -111,12 +117,6 @@ final class Admission {
             sender.count((int) made.record().sizeInBytes());
         }
         return copies;
-    }
-
-    /** A client that has not named the subject and its exchange itself is not refused for it. Its message then stays with the queues. */
-    private boolean names(Message message, Subject subject) {
-        return ExchangeAccess.isOfSubjects(namespace, message.exchange())
-                && subject.toString().equals(message.routingKey());
     }
 
     /** Before any queue gets the message. */

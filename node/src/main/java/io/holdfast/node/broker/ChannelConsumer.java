@@ -6,6 +6,8 @@ import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
+import io.holdfast.v1.Binding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,7 +37,14 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
     }
 
     List<Need> needs() {
-        return ExchangeAccess.toConsume(source.queue());
+        List<Need> needs = new ArrayList<>(ExchangeAccess.toConsume(source.queue()));
+        Binding binding = gateway.subscribedTo();
+        if (binding != null) {
+            String namespace = source.queue().getDeclaration().getNamespace();
+            needs.addAll(ExchangeAccess.toReadSource(
+                    binding.toBuilder().setNamespace(namespace).build()));
+        }
+        return needs;
     }
 
     CompletableFuture<QueueConsumer> start(CompletableFuture<QueueConsumer> admitted) {

@@ -12,6 +12,7 @@ import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.TransactionRef;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The consuming half of a {@link BrokerChannel}, for queues of both kinds. It applies the limits of the user, and knows what the
@@ -71,6 +73,11 @@ final class ChannelConsumers implements OpenCall {
                 return all.rates.hasLimits(principal)
                         ? CompletableFuture.allOf(charge(messages), receiver.receive(messages))
                         : receiver.receive(messages);
+            }
+
+            @Override
+            public @Nullable Binding subscribedTo() {
+                return receiver.subscribedTo();
             }
 
             @Override

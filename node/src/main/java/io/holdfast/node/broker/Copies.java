@@ -56,6 +56,12 @@ final class Copies {
         return routes.of(namespace, exchange, keys, headers, delayMs(headers) > 0);
     }
 
+    /** See {@link Routes#withoutSubscribers}. */
+    Route routeWithoutSubscribers(
+            String namespace, String exchange, List<String> keys, Map<String, TypedValue> headers) {
+        return routes.withoutSubscribers(namespace, exchange, keys, headers, delayMs(headers) > 0);
+    }
+
     /** Whether the keys only name temporary queues of this node. Such a message needs no majority to be sure of its route. */
     boolean staysOnNode(String namespace, String exchange, List<String> keys) {
         if (!exchange.isEmpty()) {

@@ -4,12 +4,19 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.node.exchange.route.Route;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.Message;
+import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.QueueOwners;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the dead letters of all queues of this node. Each queue has a line of its own and at most half of the memory, so that its letters
- * hold up no others. It never works on the caller's thread, which may hold the lock of a queue. On a secured cluster, letters go only to
- * queues: no user is there whose permission for a subject could be checked.
+ * hold up no others. It never works on the caller's thread, which may hold the lock of a queue. On a secured cluster, a letter reaches
+ * a subject only if the owner of its queue may publish to it.
  */
 public final class DeadLetterPublisher implements DeadLetterRoute {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -85,7 +92,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         CompletableFuture<Fate> fate = new CompletableFuture<>();
         long nowMs = System.currentTimeMillis();
         letters.line.handOver(() -> started.thenCompose(
-                        ok -> plan(namespace, Deaths.noted(message, queue, cause, exchange, routingKey, nowMs)))
+                        ok -> plan(origin, Deaths.noted(message, queue, cause, exchange, routingKey, nowMs)))
                 .thenCompose(copies -> sendEach(copies, attempts, fate))
                 .exceptionally(failure -> {
                     fate.completeExceptionally(failure);
@@ -115,15 +122,15 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         }
     }
 
-    private CompletableFuture<List<Copy>> plan(String namespace, Message letter) {
-        return parts().copies().staysOnNode(namespace, letter.exchange(), Deaths.keys(letter))
-                ? CompletableFuture.completedFuture(copies(namespace, letter))
-                : parts().router().recentMetadata().prove().thenApply(ok -> copies(namespace, letter));
+    private CompletableFuture<List<Copy>> plan(Origin origin, Message letter) {
+        return parts().copies().staysOnNode(origin.namespace, letter.exchange(), Deaths.keys(letter))
+                ? CompletableFuture.completedFuture(copies(origin, letter))
+                : parts().router().recentMetadata().prove().thenApply(ok -> copies(origin, letter));
     }
 
-    private List<Copy> copies(String namespace, Message letter) {
+    private List<Copy> copies(Origin origin, Message letter) {
         Set<String> cycle = Deaths.cycle(letter);
-        Route all = parts().copies().route(namespace, letter.exchange(), Deaths.keys(letter), letter.headers());
+        Route all = route(origin, letter);
         Route route = all.only(queue -> !cycle.contains(queue.getDeclaration().getName()));
         Copies.Made made = parts().copies().make(letter, route);
         List<Copy> copies = made.copies();
@@ -139,11 +146,42 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                 letter,
                 all,
                 made,
-                (subject, home) -> !parts().node().access().isEnforced()
+                (subject, home) -> mayPublish(origin, letter, subject, home)
                         && (home == null
                                 || image.groups().of(home.topic().getName()).stream()
                                         .noneMatch(group -> group.getConfig().hasDeadLetterExchange())));
         return copies;
+    }
+
+    /** Without an owner, the permission for the dead-letter exchange was checked only when it was set. */
+    private Route route(Origin origin, Message letter) {
+        Principal owner = owner(origin);
+        List<String> keys = Deaths.keys(letter);
+        return owner == null
+                        || keys.stream()
+                                .allMatch(key -> parts().node().access().may(owner, ExchangeAccess.toUseKey(key)))
+                ? parts().copies().route(origin.namespace, letter.exchange(), keys, letter.headers())
+                : parts().copies().routeWithoutSubscribers(origin.namespace, letter.exchange(), keys, letter.headers());
+    }
+
+    /**
+     * Another user than the owner can have set the dead-letter exchange. That user has shown the permission for the subject only if the exchange
+     * is {@code amq.topic} itself, and never the permission for a home by name.
+     */
+    private boolean mayPublish(Origin origin, Message letter, Subject subject, @Nullable Home home) {
+        AccessControl access = parts().node().access();
+        Principal owner = owner(origin);
+        return !access.isEnforced()
+                || (owner != null
+                        && ExchangeAccess.isOfSubjects(origin.namespace, letter.exchange())
+                        && (home == null || !home.isByName())
+                        && access.may(owner, ExchangeAccess.toUseKey(subject.toString())));
+    }
+
+    private @Nullable Principal owner(Origin origin) {
+        DeclaredQueue queue = parts().topology().queue(origin.namespace, origin.queue);
+        String owner = queue == null ? "" : QueueOwners.of(queue.getDeclaration());
+        return owner.isEmpty() ? null : Principal.ofUser(owner);
     }
 
     /** Like {@link Courier#send}, without the copies that an earlier attempt has stored. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.broker;
 
+import io.holdfast.node.request.QueueOwners;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.Exchange;
 import io.holdfast.v1.QueueCounts;
@@ -12,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
  * is no error.
  */
 public interface Declarations {
+    /** A queue whose name has this prefix, and then a hyphen or a colon, belongs to the user who declares it. */
+    String SUBSCRIPTION_PREFIX = QueueOwners.SUBSCRIPTION_PREFIX;
+
     CompletableFuture<Void> declareExchange(Exchange exchange);
 
     /** Fails with EXCHANGE_NOT_FOUND unless it exists. */

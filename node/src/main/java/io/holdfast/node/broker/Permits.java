@@ -32,7 +32,7 @@ final class Permits {
     private @Nullable Object image;
     private int period;
 
-    /** @param key empty, unless the exchange is the default one */
+    /** @param key empty, unless the exchange is the default one or that of subjects */
     private record Address(String exchange, String key) {}
 
     Permits(BrokerParts parts, Supplier<RequestContext> contexts, TopicSender subjects, String namespace) {
@@ -55,10 +55,14 @@ final class Permits {
         if (keys.isEmpty()) {
             access.checkKnown(contexts.get().caller());
         }
-        for (String key : message.exchange().isEmpty() ? keys : List.of("")) {
+        boolean hasSubjects = ExchangeAccess.isOfSubjects(namespace, message.exchange());
+        for (String key : hasSubjects || message.exchange().isEmpty() ? keys : List.of("")) {
             Address address = new Address(message.exchange(), key);
             if (!permitted.contains(address)) {
                 access.check(contexts.get(), CALL, ExchangeAccess.toPublish(namespace, address.exchange, key));
+                if (hasSubjects) {
+                    access.check(contexts.get(), CALL, ExchangeAccess.toUseKey(key));
+                }
                 remember(address);
             }
         }
@@ -68,6 +72,13 @@ final class Permits {
             throw Refusal.invalid(
                     "user_id property set to '" + claimed + "' but authenticated user was '" + user + "'");
         }
+    }
+
+    /** Whether the caller could have sent a message with this key to the exchange of subjects. Follows {@link #check}. */
+    boolean mayUseKey(String key) {
+        return !access.isEnforced()
+                || permitted.contains(new Address(ExchangeAccess.SUBJECTS, key))
+                || access.may(contexts.get().principal(), ExchangeAccess.toUseKey(key));
     }
 
     /**

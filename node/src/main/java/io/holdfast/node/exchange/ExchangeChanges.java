@@ -113,7 +113,7 @@ final class ExchangeChanges {
             Namespace namespace = Lookups.namespace(image, binding.getNamespace());
             DeclarationRules.checkFits(binding, Lookups.exchange(namespace, binding.getSource()));
             if (binding.hasQueue()) {
-                topology.hosts().usable(queueOf(image, namespace, binding), connection);
+                checkUsable(context, "Bind", queueOf(image, namespace, binding), connection);
             } else {
                 Lookups.exchange(namespace, binding.getExchange());
             }
@@ -124,6 +124,12 @@ final class ExchangeChanges {
             audit(context, "Bind", needs, namespace, binding);
             return Step.change(TopologyChanges.in(namespace.name()).setBind(binding));
         });
+    }
+
+    /** A user may send replies to the generated queue of another, but can neither see it nor change its bindings. */
+    private void checkUsable(RequestContext context, String call, DeclaredQueue queue, long connection) {
+        topology.hosts().usable(queue, connection);
+        access.check(context, call, ExchangeAccess.queue(ACTION_DESCRIBE, queue));
     }
 
     private static DeclaredQueue queueOf(MetadataImage image, Namespace namespace, Binding binding) {
@@ -144,7 +150,7 @@ final class ExchangeChanges {
             Namespace namespace = Lookups.namespace(image, binding.getNamespace());
             DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
             if (queue != null && !topology.hosts().hasEnded(queue)) {
-                topology.hosts().usable(queue, connection);
+                checkUsable(context, "Unbind", queue, connection);
             }
             if (namespace.bindings().get(BindingKey.of(binding)) == null) {
                 return Step.unchanged();

@@ -10,10 +10,12 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.message.QueueReader;
+import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.QueueOwners;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.DeclareQueueRequest;
@@ -36,7 +38,6 @@ import java.util.concurrent.TimeoutException;
  * Refusal}. Any thread; no method blocks.
  */
 final class QueueChanges {
-    static final String GENERATED = "amq.gen-";
     private static final int GENERATED_BYTES = 12;
     private static final int DECLARE_ATTEMPTS = 3;
     /** For counts that a request can do without. */
@@ -78,9 +79,9 @@ final class QueueChanges {
         if (named.getName().isEmpty()) {
             byte[] bytes = new byte[GENERATED_BYTES];
             random.nextBytes(bytes);
-            named.setName(GENERATED + HexFormat.of().formatHex(bytes));
+            named.setName(QueueOwners.RANDOM_PREFIX + HexFormat.of().formatHex(bytes));
         }
-        QueueDeclaration declaration = DeclarationRules.checked(named.build());
+        QueueDeclaration declaration = DeclarationRules.checked(owned(context, named.build(), connection));
         if (declaration.getExclusive() && connection == QueueHosts.OPERATOR) {
             throw Refusal.invalid("declare an exclusive queue over AMQP or STOMP: it needs a connection that owns it");
         }
@@ -99,6 +100,28 @@ final class QueueChanges {
         return request.getPlanOnly()
                 ? changes.run(context, plan).thenApply(queue -> status(queue, QueueCounts.getDefaultInstance()))
                 : declare(context, plan, DECLARE_ATTEMPTS);
+    }
+
+    /**
+     * Makes the caller the owner of a private queue, and of one whose dead letters go to subjects. A caller who may create all queues can
+     * name another owner. Over the API, that caller can also name none, so that a restore or an import keeps each queue as it is.
+     */
+    private QueueDeclaration owned(RequestContext context, QueueDeclaration queue, long connection) {
+        if (!access.isEnforced()) {
+            return queue;
+        }
+        boolean namesOwner = !QueueOwners.of(queue).isEmpty();
+        boolean mayChoose =
+                access.may(context.principal(), ExchangeAccess.allQueues(ACTION_CREATE, queue.getNamespace()));
+        if (mayChoose && (namesOwner || connection == QueueHosts.OPERATOR)) {
+            return queue;
+        }
+        String deadLetters = QueueSettings.of(queue).deadLetterExchange();
+        boolean needsOwner = QueueOwners.isPrivate(queue)
+                || (deadLetters != null && ExchangeAccess.isOfSubjects(queue.getNamespace(), deadLetters));
+        return namesOwner || needsOwner
+                ? QueueOwners.withOwner(queue, context.principal().name())
+                : queue;
     }
 
     /** The queue that the plan finds may be about to end, as its last consumer has just left. A new one can end at once too, by x-expires. */

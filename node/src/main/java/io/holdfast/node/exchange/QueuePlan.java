@@ -19,6 +19,7 @@ import io.holdfast.node.queue.QueueConfigs;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.QueueOwners;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.DeclareQueueRequest;
@@ -159,7 +160,7 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
         if (!hasQuorumRules) {
             return QueueConfigs.of(declaration.getNamespace(), declaration.getName(), settings);
         }
-        if (declaration.getName().startsWith(QueueChanges.GENERATED)) {
+        if (declaration.getName().startsWith(QueueOwners.RANDOM_PREFIX)) {
             throw Refusal.invalid("give the queue a name: the node chooses none for a quorum queue");
         }
         QuorumQueues.check(declaration);
@@ -181,6 +182,9 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
         needs.add(Need.topic(ACTION_CONSUME, topic));
         needs.add(Need.group(ACTION_CREATE, DeclaredNames.GROUP));
         needs.addAll(ExchangeAccess.toConfigure(topic, DeclaredNames.GROUP, configs.group()));
+        if (QueueOwners.isGenerated(declaration)) { // the topic, and its other groups, can be those of another user
+            needs.add(ExchangeAccess.allQueues(ACTION_CONSUME, declaration.getNamespace()));
+        }
         if (hasGroup) {
             needs.add(Need.group(ACTION_DELETE, DeclaredNames.GROUP));
         }

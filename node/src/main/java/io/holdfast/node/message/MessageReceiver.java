@@ -1,8 +1,10 @@
 package io.holdfast.node.message;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.Binding;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The side of a consumer that a gateway provides. Called from any thread, one call at a time; no method may block. */
 public interface MessageReceiver {
@@ -13,6 +15,11 @@ public interface MessageReceiver {
      *     until then, so it must also complete if the consumer or the connection ends
      */
     CompletableFuture<?> receive(List<HeldMessage> messages);
+
+    /** The binding that the client has subscribed to, if the queue only serves that. The consumer ends when its user may no longer read it. */
+    default @Nullable Binding subscribedTo() {
+        return null;
+    }
 
     /** The consumer has ended without its own wish: its queue or its permission is gone, or it has held a message for too long. */
     void ended(Refusal cause);

@@ -1,6 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.UserRow;
@@ -9,8 +10,10 @@ import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Permission;
+import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.ResourceType;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +100,17 @@ public final class AccessControl {
         }
     }
 
+    /** Like {@link #check}, for a request that changes what is stored for a subject. See {@link #isOnlyForReplies}. */
+    public void checkToStore(RequestContext context, String call, Need need) {
+        check(context, call, need);
+        if (isOnlyForReplies(context.principal(), need)) {
+            String reason =
+                    "ask an administrator for the permission to " + need + ": without it, replies are only live";
+            audit.record(context, call, List.of(need), reason);
+            throw Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, reason, need.facts());
+        }
+    }
+
     /** Writes the audit line of a checked request that changes the cluster, although its permissions are not administrative. */
     public void audit(RequestContext context, String call, List<Need> needs) {
         audit.record(context, call, needs, "");
@@ -173,6 +187,23 @@ public final class AccessControl {
         return !isEnforced || principal.isNode() || decide(principal, need).isAllowed;
     }
 
+    /** Whether only the exception for replies gives the principal this permission. It covers live messages, and nothing that is stored. */
+    public boolean isOnlyForReplies(Principal principal, Need need) {
+        return isEnforced
+                && !principal.isNode()
+                && SubjectAccess.isForReplies(need)
+                && !decide(principal, need, false).isAllowed;
+    }
+
+    /** Whether the principal has a role, or needs none. */
+    public boolean hasRole(Principal principal, String role) {
+        UserRow user = state.image().users().get(principal.name());
+        return !isEnforced
+                || (user != null
+                        && (user.getRolesList().contains(role)
+                                || user.getRolesList().contains(Users.ADMINISTRATOR)));
+    }
+
     private static boolean isSystemTopic(Need need) {
         return need.type() == ResourceType.RESOURCE_TYPE_TOPIC
                 && need.action() != Action.ACTION_DESCRIBE
@@ -182,11 +213,16 @@ public final class AccessControl {
 
     /** The decision according to the permissions, even if they are not enforced. */
     public Decision decide(Principal principal, Need need) {
+        return decide(principal, need, SubjectAccess.isForReplies(need));
+    }
+
+    private Decision decide(Principal principal, Need need, boolean isForReplies) {
         if (principal.kind() == Principal.Kind.ANONYMOUS) {
             return new Decision(false, NO_CREDENTIALS);
         }
         String name = principal.name();
-        Users users = state.image().users();
+        MetadataImage image = state.image();
+        Users users = image.users();
         UserRow user = users.get(name);
         if (user == null) {
             return new Decision(false, "create user '" + name + "' first: it does not exist");
@@ -194,24 +230,64 @@ public final class AccessControl {
         if (user.getRolesList().contains(Users.ADMINISTRATOR)) {
             return new Decision(true, "user '" + name + "' is an administrator");
         }
-        if (SubjectAccess.isForReplies(need)) {
+        if (isForReplies) {
             return new Decision(true, "every user may " + need + ": it is for replies");
         }
-        Permission found = find(users, name, name, need);
-        for (int i = 0; i < user.getRolesCount() && found == null; i++) {
-            found = find(users, Users.ROLE + user.getRoles(i), name, need);
+        Permission found = find(users, user, permission -> allows(permission, name, need));
+        if (found == null) {
+            return new Decision(false, "ask an administrator for the permission: user '" + name + "' may not " + need);
         }
-        return found == null
-                ? new Decision(false, "ask an administrator for the permission: user '" + name + "' may not " + need)
+        Decision ofQueue = need.type() == ResourceType.RESOURCE_TYPE_TOPIC ? refusalOfQueue(image, user, need) : null;
+        return ofQueue != null
+                ? ofQueue
                 : new Decision(
                         true,
                         "'" + found.getGrantee() + "' has the permission to "
                                 + new Need(found.getAction(), found.getResourceType(), found.getResource()));
     }
 
-    private static @Nullable Permission find(Users users, String grantee, String user, Need need) {
+    /** Null unless the topic is that of a private queue, and the rules of {@link QueueOwners} refuse the user. */
+    private @Nullable Decision refusalOfQueue(MetadataImage image, UserRow user, Need need) {
+        QueueDeclaration queue = QueueOwners.privateQueue(image.namespaces(), need.name());
+        if (queue == null) {
+            return null;
+        }
+        String name = user.getName();
+        if (!QueueOwners.of(queue).equals(name)) {
+            Need all = ExchangeAccess.allQueues(need.action(), queue.getNamespace());
+            Predicate<Permission> overrides = permission ->
+                    allows(permission, name, permission.getResource().endsWith("*") ? all : need);
+            if (!QueueOwners.isGenerated(queue) || find(image.users(), user, overrides) != null) {
+                return null;
+            }
+            if (QueueOwners.isReserved(queue, need.action())) {
+                return new Decision(
+                        false,
+                        "use a queue or a subscription id of your own: queue '" + queue.getName()
+                                + "' belongs to another user");
+            }
+        }
+        return need.action() != Action.ACTION_CONSUME
+                ? null
+                : QueueOwners.toReadSources(image.namespaces(), queue).stream()
+                        .map(source -> decide(Principal.ofUser(name), source))
+                        .filter(decision -> !decision.isAllowed)
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Among the permissions of a user and of its roles. */
+    private static @Nullable Permission find(Users users, UserRow user, Predicate<Permission> wanted) {
+        Permission found = find(users, user.getName(), wanted);
+        for (int i = 0; i < user.getRolesCount() && found == null; i++) {
+            found = find(users, Users.ROLE + user.getRoles(i), wanted);
+        }
+        return found;
+    }
+
+    private static @Nullable Permission find(Users users, String grantee, Predicate<Permission> wanted) {
         for (Permission permission : users.permissionsOf(grantee)) {
-            if (allows(permission, user, need)) {
+            if (wanted.test(permission)) {
                 return permission;
             }
         }

@@ -48,15 +48,28 @@ public final class ExchangeAccess {
                         queue.getDeclaration().getName());
     }
 
+    public static Need allQueues(Action action, String namespace) {
+        return Need.topic(action, DeclaredNames.topics(namespace, "*"));
+    }
+
     public static boolean isOfSubjects(String namespace, String exchange) {
         return namespace.equals(DeclaredNames.ROOT) && exchange.equals(SUBJECTS);
     }
 
-    /** A message that reaches {@code amq.topic} gets to its subject only with the permission for that too. */
+    /** A message to {@code amq.topic} also needs {@link #toUseKey} for each of its keys. */
     public static Need toPublish(String namespace, String exchange, String routingKey) {
         return exchange.isEmpty()
                 ? queue(ACTION_PUBLISH, namespace, routingKey)
                 : exchange(ACTION_PUBLISH, namespace, exchange);
+    }
+
+    /** To route a message through {@code amq.topic} by this key. */
+    public static Need toUseKey(String key) {
+        return Need.subject(
+                ACTION_PUBLISH,
+                covering(Arrays.stream(key.split("\\.", -1))
+                        .map(RoutingKeySubjects::token)
+                        .toList()));
     }
 
     /** To take or purge the messages of a queue. */
@@ -70,11 +83,7 @@ public final class ExchangeAccess {
     /** To add or remove a binding. */
     public static List<Need> toBind(Binding binding) {
         String namespace = binding.getNamespace();
-        List<Need> needs = new ArrayList<>();
-        needs.add(exchange(ACTION_CONSUME, namespace, binding.getSource()));
-        if (isOfSubjects(namespace, binding.getSource())) {
-            filters(binding.getKey()).forEach(filter -> needs.add(Need.subject(ACTION_CONSUME, filter)));
-        }
+        List<Need> needs = new ArrayList<>(toReadSource(binding));
         needs.addAll(
                 binding.hasQueue()
                         ? List.of(queue(ACTION_PUBLISH, namespace, binding.getQueue()))
@@ -82,24 +91,44 @@ public final class ExchangeAccess {
         return needs;
     }
 
+    /** To get the messages that a binding matches. */
+    public static List<Need> toReadSource(Binding binding) {
+        List<Need> needs = new ArrayList<>();
+        needs.add(exchange(ACTION_CONSUME, binding.getNamespace(), binding.getSource()));
+        if (isOfSubjects(binding.getNamespace(), binding.getSource())) {
+            filters(binding.getKey()).forEach(filter -> needs.add(Need.subject(ACTION_CONSUME, filter)));
+        }
+        return needs;
+    }
+
     /** Filters that together cover the subjects of a binding's key. Unlike {@code >}, a {@code #} also stands for no word. */
     private static List<String> filters(String key) {
         List<String> words = Arrays.stream(key.split("\\.", -1))
-                .map(word -> key.isEmpty() || word.equals("*") ? word : RoutingKeySubjects.token(word))
+                .map(word -> word.equals("*") ? word : RoutingKeySubjects.token(word))
                 .toList();
         int any = words.indexOf("#");
         if (any < 0) {
-            return valid(List.of(String.join(".", words)));
+            return List.of(covering(words));
         }
-        String head = String.join(".", words.subList(0, any));
-        String longer = any == 0 ? ">" : head + ".>";
-        boolean matchesHead = words.subList(any, words.size()).stream().allMatch("#"::equals);
-        return valid(matchesHead ? List.of(longer, head) : List.of(longer));
+        List<String> head = words.subList(0, any);
+        boolean matchesHead =
+                any > 0 && words.subList(any, words.size()).stream().allMatch("#"::equals);
+        return matchesHead ? List.of(below(head), covering(head)) : List.of(below(head));
     }
 
-    /** A text that is no filter matches no subject. */
-    private static List<String> valid(List<String> texts) {
-        return texts.stream().filter(ExchangeAccess::isFilter).toList();
+    /** A key can exceed the limits of subjects, and still reach queues. It then needs the permission for all that begins as it does. */
+    private static String covering(List<String> tokens) {
+        String whole = String.join(".", tokens);
+        return isFilter(whole) ? whole : below(tokens.subList(0, tokens.size() - 1));
+    }
+
+    /** The filter for all subjects below the longest valid beginning of the tokens. */
+    private static String below(List<String> tokens) {
+        String head = "";
+        for (int i = 0; i < tokens.size() && isFilter(head + tokens.get(i) + ".>"); i++) {
+            head += tokens.get(i) + ".";
+        }
+        return head + ">";
     }
 
     private static boolean isFilter(String text) {
@@ -144,7 +173,13 @@ public final class ExchangeAccess {
      */
     public static List<Need> toForward(String namespace, String exchange, @Nullable String routingKey) {
         if (exchange.isEmpty() && routingKey == null) {
-            return List.of(Need.topic(ACTION_PUBLISH, DeclaredNames.topics(namespace, "*")));
+            return List.of(allQueues(ACTION_PUBLISH, namespace));
+        }
+        if (isOfSubjects(namespace, exchange)) {
+            // The key of a binding limits nothing: a message that matches it can have any other key in CC.
+            return List.of(
+                    exchange(ACTION_PUBLISH, namespace, exchange),
+                    routingKey == null ? Need.subject(ACTION_PUBLISH, ">") : toUseKey(routingKey));
         }
         return List.of(toPublish(namespace, exchange, routingKey == null ? "" : routingKey));
     }

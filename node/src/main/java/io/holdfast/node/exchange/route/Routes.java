@@ -4,6 +4,7 @@ import io.holdfast.consensus.topology.BindingKey;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.consensus.topology.TrackedMap;
 import io.holdfast.node.request.ExchangeAccess;
+import io.holdfast.node.request.QueueOwners;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.Exchange;
@@ -45,14 +46,25 @@ public final class Routes {
      */
     public Route of(
             String namespace, String exchange, List<String> keys, Map<String, TypedValue> headers, boolean hasDelay) {
+        return search(
+                namespace, exchange, keys, version -> new Walk(version, keys, headers, true).from(exchange, hasDelay));
+    }
+
+    /** Like {@link #of}, for a sender who may not publish to the subjects of the keys: {@code amq.topic} leads to no private queue. */
+    public Route withoutSubscribers(
+            String namespace, String exchange, List<String> keys, Map<String, TypedValue> headers, boolean hasDelay) {
+        return search(
+                namespace, exchange, keys, version -> new Walk(version, keys, headers, false).from(exchange, hasDelay));
+    }
+
+    private Route search(
+            String namespace, String exchange, List<String> keys, Function<Namespace, @Nullable Route> walk) {
         while (true) {
             Namespace version = namespaces.apply(namespace);
             if (version == null) {
                 return Route.NOWHERE;
             }
-            Route route = exchange.isEmpty()
-                    ? byName(version, keys)
-                    : new Walk(version, keys, headers).from(exchange, hasDelay);
+            Route route = exchange.isEmpty() ? byName(version, keys) : walk.apply(version);
             if (route != null) {
                 return route;
             }
@@ -121,16 +133,18 @@ public final class Routes {
         private final Namespace namespace;
         private final List<String> keys;
         private final Map<String, TypedValue> headers;
+        private final boolean reachesSubscribers;
         private final Set<String> seenExchanges = new HashSet<>();
         private final Set<String> seenQueues = new HashSet<>();
         private final Queue<Exchange> ahead = new ArrayDeque<>(2);
         private List<DeclaredQueue> found = new ArrayList<>();
         private boolean hasMatched;
 
-        Walk(Namespace namespace, List<String> keys, Map<String, TypedValue> headers) {
+        Walk(Namespace namespace, List<String> keys, Map<String, TypedValue> headers, boolean reachesSubscribers) {
             this.namespace = namespace;
             this.keys = keys;
             this.headers = headers;
+            this.reachesSubscribers = reachesSubscribers;
         }
 
         /** Null if an index has moved on to a later version of the namespace. */
@@ -200,11 +214,18 @@ public final class Routes {
         @Override
         public void accept(Binding binding) {
             hasMatched = true;
-            if (binding.hasQueue()) {
-                deliver(binding.getQueue());
-            } else {
+            if (!binding.hasQueue()) {
                 reach(binding.getExchange());
+            } else if (reachesSubscribers || !isOfSubscriber(binding)) {
+                deliver(binding.getQueue());
             }
+        }
+
+        private boolean isOfSubscriber(Binding binding) {
+            DeclaredQueue queue = namespace.queue(binding.getQueue());
+            return ExchangeAccess.isOfSubjects(namespace.name(), binding.getSource())
+                    && queue != null
+                    && QueueOwners.isPrivate(queue.getDeclaration());
         }
 
         private void deliver(String name) {

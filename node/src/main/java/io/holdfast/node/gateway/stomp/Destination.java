@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway.stomp;
 
 import io.holdfast.node.message.Message;
+import io.holdfast.v1.Binding;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
@@ -94,6 +95,14 @@ record Destination(Kind kind, String text, String exchange, String key) {
     /** Whether it ends with ActiveMQ's wildcard for any further words. */
     boolean endsWithWildcard() {
         return key.equals(">") || key.endsWith(".>");
+    }
+
+    Binding binding(String queue) {
+        return Binding.newBuilder()
+                .setSource(exchange)
+                .setKey(bindingKey())
+                .setQueue(queue)
+                .build();
     }
 
     /** The key that binds the queue of a subscription. */

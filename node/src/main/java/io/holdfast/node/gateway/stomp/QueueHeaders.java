@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import io.holdfast.node.broker.Declarations;
 import io.holdfast.node.gateway.stomp.Destination.Kind;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.QueueDeclaration;
@@ -99,7 +100,7 @@ final class QueueHeaders {
         if (clientId == null) {
             throw StompError.of("Missing Header", "A durable subscription needs the header 'client-id' in CONNECT");
         }
-        return "stomp-subscription:" + clientId + ":" + name;
+        return Declarations.SUBSCRIPTION_PREFIX + ":" + clientId + ":" + name;
     }
 
     /** The name that RabbitMQ gives, so that a subscriber finds the queue that was taken over from its definitions. */
@@ -116,7 +117,8 @@ final class QueueHeaders {
             }
         }
         byte[] digest = Hashing.md5().hashBytes(term.toByteArray()).asBytes();
-        return "stomp-subscription-" + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+        return Declarations.SUBSCRIPTION_PREFIX + "-"
+                + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
     }
 
     private static QueueDeclaration.Builder withArguments(Frame frame) {

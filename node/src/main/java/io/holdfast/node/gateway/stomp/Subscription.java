@@ -9,6 +9,7 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.v1.Binding;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -49,6 +50,13 @@ final class Subscription implements MessageReceiver {
                             peer.answers().then(() -> confirmed.complete(null));
                         },
                         peer);
+    }
+
+    @Override
+    public @Nullable Binding subscribedTo() {
+        return asked.destination().exchange().isEmpty()
+                ? null
+                : asked.destination().binding(queue);
     }
 
     @Override

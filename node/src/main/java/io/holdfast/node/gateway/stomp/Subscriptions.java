@@ -3,7 +3,6 @@ package io.holdfast.node.gateway.stomp;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.broker.Declarations.Declared;
 import io.holdfast.node.gateway.stomp.Destination.Kind;
-import io.holdfast.v1.Binding;
 import io.holdfast.v1.ErrorReason;
 import java.util.HashMap;
 import java.util.Map;
@@ -72,14 +71,12 @@ final class Subscriptions {
     }
 
     private CompletableFuture<String> boundQueue(Frame frame, Destination destination) {
-        Binding.Builder binding =
-                Binding.newBuilder().setSource(destination.exchange()).setKey(destination.bindingKey());
         return peer.declarations()
                 .declareQueue(QueueHeaders.ofSubscription(frame, destination, clientId))
                 .thenApply(Declared::name)
                 .thenComposeAsync(
                         queue -> peer.declarations()
-                                .bind(binding.setQueue(queue).build())
+                                .bind(destination.binding(queue))
                                 .thenApply(bound -> queue),
                         peer);
     }
