@@ -71,7 +71,8 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
                 new NodeTransactions(node, calls, Timer.of(node.timer(), node.executor())),
                 new BrokerMetrics(node.metrics().registry()));
         queues.deadLetters.start(parts);
-        SubjectRoutes subjects = new SubjectRoutes(node.state(), parts.copies());
+        SubjectRoutes subjects =
+                new SubjectRoutes(node.state(), parts.copies(), node.access().isEnforced());
         relay = new LogRelay(parts, subjects, appends);
         router.serve(new SubjectQueues(parts, subjects, relay));
         bus.tap(new SubjectTap(parts, subjects));

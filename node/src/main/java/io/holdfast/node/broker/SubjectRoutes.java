@@ -27,13 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class SubjectRoutes {
     private final ClusterState state;
     private final Copies copies;
+    private final boolean isSecured;
     private volatile Known known = new Known(MetadataImage.EMPTY, false);
 
     private record Known(MetadataImage image, boolean hasBindings) {}
 
-    SubjectRoutes(ClusterState state, Copies copies) {
+    SubjectRoutes(ClusterState state, Copies copies, boolean isSecured) {
         this.state = state;
         this.copies = copies;
+        this.isSecured = isSecured;
     }
 
     boolean hasBindings() {
@@ -63,7 +65,11 @@ final class SubjectRoutes {
         if (route == null) {
             return List.of();
         }
-        List<Copy> made = copies.make(message(live), route).copies();
+        Message message = message(live);
+        if (isSecured && live.origin() != LiveMessage.Origin.PUBLISHER) { // the log does not say who has written it
+            message = message.withProperties(message.properties().with(MessageProperty.USER_ID, null));
+        }
+        List<Copy> made = copies.make(message, route).copies();
         made.removeIf(copy ->
                 copy instanceof Copy.Logged logged && logged.topic().getName().equals(live.home()));
         return made;

@@ -106,8 +106,9 @@ final class BatchPublisher {
         List<RecordBatch> accepted = appends.accept(group, sender, sent);
         TopicConfig topic = config(group);
         long nowMs = System.currentTimeMillis();
-        List<RecordBatch> parts =
-                DeadLetterRules.apply(state.image(), group.topicId(), TimestampRules.apply(topic, accepted, nowMs));
+        List<RecordBatch> stamped = TimestampRules.apply(topic, accepted, nowMs);
+        List<RecordBatch> parts = UserIdRules.apply(
+                state.image(), group.topicId(), sender, DeadLetterRules.apply(state.image(), group.topicId(), stamped));
         RecordBatch batch = accepted.contains(sent) ? parts.get(0) : sent;
         if (!parts.equals(accepted)
                 && parts.stream().mapToLong(RecordBatch::sizeInBytes).sum() > appends.storedBytesMax()) {

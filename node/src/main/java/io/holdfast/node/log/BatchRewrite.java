@@ -4,11 +4,25 @@ import io.holdfast.record.InvalidBatchException;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.record.RecordHeader;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Encodes a checked batch again with changed records. It keeps its compression and its producer. Any thread. */
 final class BatchRewrite {
     private BatchRewrite() {}
+
+    /** The same batch unless one of its records has such a header. */
+    static RecordBatch ifAny(RecordBatch batch, Predicate<RecordHeader> header, UnaryOperator<LogRecord> change) {
+        AtomicBoolean found = new AtomicBoolean();
+        batch.forEachStored(0, (delta, record) -> {
+            if (record.headers().stream().anyMatch(header)) {
+                found.set(true);
+            }
+        });
+        return found.get() ? of(batch, change) : batch;
+    }
 
     static RecordBatch of(RecordBatch batch, UnaryOperator<LogRecord> change) {
         try {

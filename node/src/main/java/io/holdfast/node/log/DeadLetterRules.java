@@ -8,7 +8,6 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordHeader;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Keeps publishers from forging dead letters. Readers recognize a letter by its headers, so a topic that takes letters stores such headers of
@@ -32,18 +31,8 @@ final class DeadLetterRules {
             return batches;
         }
         return batches.stream()
-                .map(batch -> hasLetterHeader(batch) ? BatchRewrite.of(batch, DeadLetterRules::renamed) : batch)
+                .map(batch -> BatchRewrite.ifAny(batch, DeadLetterRules::isOfLetter, DeadLetterRules::renamed))
                 .toList();
-    }
-
-    private static boolean hasLetterHeader(RecordBatch batch) {
-        AtomicBoolean found = new AtomicBoolean();
-        batch.forEachStored(0, (delta, record) -> {
-            if (record.headers().stream().anyMatch(DeadLetterRules::isOfLetter)) {
-                found.set(true);
-            }
-        });
-        return found.get();
     }
 
     private static boolean isOfLetter(RecordHeader header) {

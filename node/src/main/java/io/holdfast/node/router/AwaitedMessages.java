@@ -6,6 +6,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
@@ -67,7 +68,7 @@ final class AwaitedMessages {
         Message message;
         CompletableFuture<Void> ready;
         try {
-            message = parse(record);
+            message = parse(UserIdRules.apply(record, context.principal()));
             ready = ready(context, message);
         } catch (Refusal refusal) {
             return CompletableFuture.completedFuture(refused(refusal));

@@ -31,7 +31,7 @@ final class MessageHeaders {
     private static final Set<String> OF_SEND = Set.of("destination", "content-length", "receipt", "transaction");
     /** The node writes them, and no header of a message can replace them, not even for a client that trims names. */
     private static final Set<String> OF_MESSAGE =
-            Set.of("destination", "content-length", "subscription", "message-id", "ack", "redelivered", "");
+            Set.of("destination", "content-length", "subscription", "message-id", "ack", "redelivered", "user-id", "");
 
     private MessageHeaders() {}
 
