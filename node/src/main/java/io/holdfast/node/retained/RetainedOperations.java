@@ -125,9 +125,9 @@ final class RetainedOperations {
             throw Refusal.invalid("name the subject whose retained message to delete, or a filter such as sensors.>");
         }
         String filter = SubjectNames.filter(request.getFilter()).toString();
-        List<Need> needs = List.of(Need.subject(Action.ACTION_PUBLISH, filter));
-        node.access().check(context, "DeleteRetained", needs);
-        node.access().audit(context, "DeleteRetained", needs);
+        Need need = Need.subject(Action.ACTION_PUBLISH, filter);
+        node.access().checkToStore(context, "DeleteRetained", need);
+        node.access().audit(context, "DeleteRetained", List.of(need));
         ReadRetainedRequest read = ReadRetainedRequest.newBuilder()
                 .addFilters(filter)
                 .setMessagesMax(MESSAGES_MAX)
@@ -175,7 +175,8 @@ final class RetainedOperations {
                 .map(RetainedOperations::toChange)
                 .toList();
         for (RetainChange change : changes) {
-            node.access().check(context, "RestoreRetained", Need.subject(Action.ACTION_PUBLISH, change.getSubject()));
+            node.access()
+                    .checkToStore(context, "RestoreRetained", Need.subject(Action.ACTION_PUBLISH, change.getSubject()));
         }
         return changeAll(changes)
                 .thenApply(restored -> RestoreRetainedResponse.newBuilder()

@@ -7,6 +7,7 @@ import io.holdfast.node.live.LiveMessage;
 import io.holdfast.node.live.LiveMessage.Origin;
 import io.holdfast.node.live.LiveReceiver;
 import io.holdfast.node.live.PausableSender;
+import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.router.Destinations.Destination;
@@ -29,6 +30,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     private final Router router;
     private final Supplier<RequestContext> contexts;
     private final Listener listener;
+    private final SessionAccess access;
     private final Destinations destinations;
     private final SessionWrites writes;
     private final SessionStores stores;
@@ -49,7 +51,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         this.router = router;
         this.contexts = contexts;
         this.listener = listener;
-        SessionAccess access = new SessionAccess(router.node.access(), contexts, router::period);
+        access = new SessionAccess(router.node.access(), contexts, router::period);
         destinations = new Destinations(router, access);
         writes = new SessionWrites(router.writer, router.metrics);
         pauses = new Pauses(router, contexts);
@@ -68,7 +70,8 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         Subject subject = message.subject();
         Destination destination = destinations.of(subject);
         TopicRow home = destination.home();
-        LogRecord record = RecordSubjects.without(message.record());
+        LogRecord record = UserIdRules.apply(
+                RecordSubjects.without(message.record()), () -> contexts.get().principal());
         LogRecord stored = home == null ? record : RecordSubjects.with(record, subject, message.replyTo());
         int bytes = destination.checkSize(stored);
         LiveMessage live = home == null && record == message.record()
@@ -142,6 +145,11 @@ public final class RouterSession implements PausableSender, AutoCloseable {
             CompletableFuture<Void> behind = pauses.ofSubscribers();
             return behind == null ? CompletableFuture.completedFuture(result) : behind.thenApply(over -> result);
         });
+    }
+
+    /** Whether the subject is an inbox for which the user has no permission. Its messages must be neither stored nor retained. */
+    public boolean isOnlyLive(Subject subject) {
+        return access.isOnlyLive(subject);
     }
 
     /** For messages that must be stored even if their subject has no home. */

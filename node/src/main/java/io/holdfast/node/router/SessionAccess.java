@@ -54,6 +54,13 @@ final class SessionAccess {
         return toPublish(subject, home).stream().allMatch(need -> access.may(principal, need));
     }
 
+    /** See {@link AccessControl#isOnlyForReplies}. */
+    boolean isOnlyLive(Subject subject) {
+        return subject.isInbox()
+                && access.isOnlyForReplies(
+                        contexts.get().principal(), Need.subject(Action.ACTION_PUBLISH, subject.toString()));
+    }
+
     private static List<Need> toPublish(Subject subject, @Nullable Home home) {
         Need toSubject = Need.subject(Action.ACTION_PUBLISH, subject.toString());
         return home != null && home.isByName()

@@ -59,7 +59,7 @@ public final class ClientSession {
 
     /** As {@link #store}, but exactly once: until {@link #release}, a message with this packet id is a duplicate. */
     public CompletableFuture<Void> storeOnce(int packetId, Publication publication) {
-        if (!owned.storesPacketIds()) {
+        if (!owned.storesPacketIds() || router.isOnlyLive(publication.message().subject())) {
             return unreleased.storeOnce(packetId, () -> store(publication));
         }
         return owned.hasReceived(packetId)
@@ -69,9 +69,10 @@ public final class ClientSession {
 
     /** Completes when the client can use the packet id for a new message; with false if the id was not in use. */
     public CompletableFuture<Boolean> release(int packetId) {
+        boolean wasInMemory = unreleased.release(packetId);
         return owned.storesPacketIds()
-                ? owned.release(packetId)
-                : CompletableFuture.completedFuture(unreleased.release(packetId));
+                ? owned.release(packetId).thenApply(wasStored -> wasStored || wasInMemory)
+                : CompletableFuture.completedFuture(wasInMemory);
     }
 
     /** Null if the client may publish more. Otherwise the connection should stop reading until the future completes. It never fails. */

@@ -8,10 +8,12 @@ import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.Need;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.session.client.Answer;
 import io.holdfast.node.session.client.Qos;
 import io.holdfast.node.session.client.Subscription;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -277,6 +279,17 @@ public final class SessionDelivery implements OpenCall {
         Subscribed known = table.get(options.name());
         Subscribed subscribed = known == null ? new Subscribed(options, System.currentTimeMillis()) : known;
         if (known == null) {
+            if (subscribed.isShared()) { // it gets queue groups
+                resources
+                        .node()
+                        .access()
+                        .checkToStore(
+                                client.context(),
+                                "Subscribe",
+                                Need.subject(
+                                        Action.ACTION_CONSUME,
+                                        options.filters().get(0).toString()));
+            }
             subscribed.page = table.pageFor(options, resources.image().supports(FeatureLevel.THIRD));
             add(subscribed, true);
         }

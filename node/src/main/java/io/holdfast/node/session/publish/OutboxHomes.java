@@ -61,9 +61,9 @@ public final class OutboxHomes implements MessageHomes {
             return topic(subject, message.getQos());
         }
         LogRecord stored = stored(message);
-        publishing.check(contextOf(message.getWillUser()), subject, stored);
+        boolean mayStore = publishing.check(contextOf(message.getWillUser()), subject, stored, message.getRetain());
         CompletableFuture<Void> retained = message.getRetain() ? retainWill(subject, stored, message.getEpoch()) : DONE;
-        return retained.thenCompose(ok -> topic(subject, message.getQos()));
+        return retained.thenCompose(ok -> topic(subject, mayStore ? message.getQos() : 0));
     }
 
     private CompletableFuture<@Nullable TopicRow> topic(Subject subject, int qos) {

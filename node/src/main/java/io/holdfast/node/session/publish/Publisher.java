@@ -54,6 +54,7 @@ public final class Publisher {
 
     /** At most once. Throws a refusal that is known at once; the listener gets later ones. A message that cannot be retained is still delivered. */
     public void publish(Publication publication) {
+        Publishing.checkRetain(session, publication.message().subject(), publication.retain());
         Subject subject = publication.message().subject();
         if (!publication.retain() && line.tryPass(subject)) {
             publishNow(publication);
@@ -82,14 +83,26 @@ public final class Publisher {
         session.publish(isMarked ? PublishMarks.mark(publication, clientId) : message);
     }
 
-    /** At least once. Completes when a majority has flushed the message. */
+    /** At least once. Completes when a majority has flushed the message, unless it is a reply that is only live. */
     public CompletableFuture<Void> store(Publication publication) {
+        if (session.isOnlyLive(publication.message().subject())) {
+            return reply(publication);
+        }
         LiveMessage message = PublishMarks.mark(publication, clientId);
         LogRecord stored = RecordSubjects.with(message.record(), message.subject(), message.replyTo());
         try {
             int bytes = admit(message.subject(), stored);
             CompletableFuture<TopicRow> topic = publishing.topicOf(message.subject());
             return add(publication, stored, bytes, topic, () -> kept.store(message, topic.join()));
+        } catch (Refusal refusal) {
+            return await(publication, CompletableFuture.failedFuture(refusal));
+        }
+    }
+
+    private CompletableFuture<Void> reply(Publication publication) {
+        try {
+            publish(new Publication(publication.message(), Qos.AT_MOST_ONCE, publication.retain()));
+            return await(publication, DONE);
         } catch (Refusal refusal) {
             return await(publication, CompletableFuture.failedFuture(refusal));
         }

@@ -1,6 +1,7 @@
 package io.holdfast.node.session.publish;
 
 import com.codahale.metrics.Counter;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -16,6 +17,7 @@ import io.holdfast.node.session.client.Will;
 import io.holdfast.node.session.store.OwnedSession;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,12 +43,28 @@ public final class Publishing {
 
     /** Throws a refusal if the client may not publish the will, or it is too large. */
     public void checkWill(RequestContext context, String clientId, Will will) {
-        check(context, will.publication().message().subject(), PublishMarks.toStored(will.publication(), clientId));
+        check(
+                context,
+                will.publication().message().subject(),
+                PublishMarks.toStored(will.publication(), clientId),
+                will.publication().retain());
     }
 
-    void check(RequestContext context, Subject subject, LogRecord stored) {
+    /** Returns whether the message may be stored. */
+    boolean check(RequestContext context, Subject subject, LogRecord stored, boolean retain) {
         try (RouterSession session = router.open(() -> context, RouterSession.Listener.NONE)) {
             session.kept().check(subject, stored);
+            checkRetain(session, subject, retain);
+            return !session.isOnlyLive(subject);
+        }
+    }
+
+    static void checkRetain(RouterSession session, Subject subject, boolean retain) {
+        if (retain && session.isOnlyLive(subject)) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_PERMISSION_DENIED,
+                    "send the reply without the retain flag, or ask an administrator for the permission to publish subject '"
+                            + subject + "'");
         }
     }
 

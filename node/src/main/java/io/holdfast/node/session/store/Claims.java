@@ -3,6 +3,7 @@ package io.holdfast.node.session.store;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Users;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.EndConnectionRequest;
 import io.holdfast.internal.v1.EndConnectionResponse;
@@ -66,6 +67,7 @@ final class Claims {
             RequestContext context, SessionRequest request, BiConsumer<Ending, String> onLost) {
         String clientId = request.clientId();
         checkClientId(clientId);
+        checkNotReserved(context, clientId);
         SessionClaim claim = terms(context, request);
         return leaders.findOrCreate(clientId)
                 .thenApply(shard -> links.computeIfAbsent(
@@ -88,6 +90,16 @@ final class Claims {
                     return atMost(session.published(last.answer().getMessage(), 0))
                             .thenApply(ok -> session);
                 });
+    }
+
+    /** Any other free client id goes to the first user who takes it. */
+    private void checkNotReserved(RequestContext context, String clientId) {
+        int end = clientId.startsWith(Users.ROLE) ? clientId.indexOf('/') : -1;
+        if (end > 0 && !node.access().hasRole(context.principal(), clientId.substring(Users.ROLE.length(), end))) {
+            String reason = "use another client id: '" + clientId + "' is reserved for the users of that role";
+            node.access().auditRefusal(context, "Connect", reason);
+            throw Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, reason);
+        }
     }
 
     private SessionClaim terms(RequestContext context, SessionRequest request) {
