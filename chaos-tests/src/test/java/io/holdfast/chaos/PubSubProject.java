@@ -166,7 +166,14 @@ public final class PubSubProject implements AutoCloseable {
 
     /** Throws the failure that ends a subscriber. */
     public void listenUntilFailure(String subscription) throws TimeoutException {
-        start(clients.subscriber(subscription, (message, reply) -> reply.ack()))
+        listenUntilFailure(subscription, () -> {});
+    }
+
+    public void listenUntilFailure(String subscription, Runnable onMessage) throws TimeoutException {
+        start(clients.subscriber(subscription, (message, reply) -> {
+                    reply.ack();
+                    onMessage.run();
+                }))
                 .awaitTerminated(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 

@@ -47,7 +47,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -192,6 +196,47 @@ class GatewaysIT {
             }
         }
         return others;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDeliverOnlyWhileTheUserHasThePermission(OpenDelivery delivery) throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        scene.createQueue();
+        Login login = newUser(scene);
+        Map<Boolean, List<Permission>> byNeed = Stream.of(
+                        ResourceType.TOPIC, ResourceType.GROUP, ResourceType.SUBJECT, ResourceType.EXCHANGE)
+                .map(type -> new Permission(
+                        login.user(), Action.CONSUME, type, type == ResourceType.EXCHANGE ? "/amq.topic" : scene.name))
+                .collect(Collectors.partitioningBy(permission -> permission.type() == delivery.needed));
+        client.security().grant(byNeed.get(false));
+        client.security()
+                .grant(Stream.of(Action.CREATE, Action.PUBLISH, Action.CONSUME)
+                        .map(action -> new Permission(login.user(), action, ResourceType.TOPIC, "amq.gen-*"))
+                        .toList());
+        client.security().grant(byNeed.get(true));
+        AtomicBoolean hasArrived = new AtomicBoolean();
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            Future<String> error = thread.submit(() -> delivery.receive(login, scene, () -> hasArrived.set(true)));
+            RunningCluster.await("a message", RunningCluster.PATIENCE, () -> {
+                ((SubjectGateway) administrators.get(Protocol.GRPC)).publishMessage(scene.name, "c");
+                return hasArrived.get();
+            });
+            assertThat(error).isNotDone();
+
+            client.security().revoke(byNeed.get(true));
+
+            assertThat(error).succeedsWithin(RunningCluster.PATIENCE).asString().contains(delivery.denial);
+            assertThat(audit.take(login.user())).anyMatch(line -> line.contains(" refused "));
+            assertThat(thread.submit(() -> delivery.receive(login, scene, () -> {})))
+                    .as("a new connection")
+                    .succeedsWithin(RunningCluster.PATIENCE)
+                    .asString()
+                    .contains(delivery.denial);
+        } finally {
+            thread.shutdownNow();
+        }
     }
 
     /** A gateway can find a request invalid before the operation sees it. */

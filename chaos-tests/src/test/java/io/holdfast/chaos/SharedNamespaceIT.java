@@ -1,0 +1,229 @@
+package io.holdfast.chaos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import io.holdfast.client.DeclaredQueue;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Permission;
+import io.holdfast.client.Permission.Action;
+import io.holdfast.client.Permission.ResourceType;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueDeclaration;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.record.RecordHeader;
+import io.nats.client.impl.Headers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Users who share the namespace "/", {@code amq.topic} and the generated names of queues. Each has its own subjects and other names. */
+class SharedNamespaceIT extends TenantConnections {
+    private static int users;
+
+    private final String ann = newUser();
+    private final String bob = newUser();
+
+    private static String newUser() {
+        String user = "user" + ++users;
+        client.security().createUser(user, PASSWORD, List.of());
+        List<Permission> all =
+                new ArrayList<>(List.of(onSubjects(user, Action.PUBLISH), onSubjects(user, Action.CONSUME)));
+        for (Action action : List.of(Action.CREATE, Action.PUBLISH, Action.CONSUME, Action.DELETE)) {
+            Stream.of("amq.gen-*", "stomp-subscription*", user + "-*")
+                    .forEach(name -> all.add(new Permission(user, action, ResourceType.TOPIC, name)));
+            Stream.of("/amq.*", "/" + user + "-*")
+                    .forEach(name -> all.add(new Permission(user, action, ResourceType.EXCHANGE, name)));
+            all.add(new Permission(user, action, ResourceType.GROUP, "declared"));
+        }
+        client.security().grant(all);
+        return user;
+    }
+
+    private static Permission onSubjects(String user, Action action) {
+        return new Permission(user, action, ResourceType.SUBJECT, user + ".>");
+    }
+
+    private static List<String> queuesOf(String user) {
+        try (HoldfastClient own = connect(user)) {
+            return own.exchanges().queues("/").stream()
+                    .map(queue -> queue.declaration().name())
+                    .toList();
+        }
+    }
+
+    @Test
+    void shouldCheckKeysThatAreNoSubjects() throws Exception {
+        Channel own = amqp(ann, "/");
+        Channel other = amqp(bob, "/");
+        String ownQueue = own.queueDeclare().getQueue();
+        String otherQueue = other.queueDeclare().getQueue();
+        for (String end : List.of(".a b", "..", ".>", ".a\n", ".a\0", ".a".repeat(40), "." + " ".repeat(200))) {
+            String key = ann + end;
+            own.queueBind(ownQueue, "amq.topic", key);
+
+            assertDenied(
+                    other,
+                    List.of(
+                            on -> publish(on, "amq.topic", key, Map.of(), ""),
+                            on -> publish(on, "amq.topic", bob + ".a", Map.of("CC", List.of(key)), ""),
+                            on -> publish(on, "amq.topic", bob + ".a", Map.of("BCC", List.of(key)), ""),
+                            on -> on.queueBind(otherQueue, "amq.topic", "*" + end),
+                            on -> on.queueBind(otherQueue, "amq.topic", key + ".#")));
+            publish(own, "amq.topic", key, Map.of(), "own");
+
+            assertThat(own.basicGet(ownQueue, true).getBody()).asString(UTF_8).isEqualTo("own");
+        }
+        assertDenied(
+                other,
+                List.of(
+                        on -> publish(on, "amq.topic", "", Map.of(), ""),
+                        on -> on.queueBind(otherQueue, "amq.topic", "")));
+    }
+
+    @Test
+    void shouldCheckEachIndirectWayToSubscribers() throws Exception {
+        Channel other = amqp(bob, "/");
+        other.exchangeDeclare(bob + "-x", "topic");
+        assertDenied(
+                other,
+                List.of(
+                        on -> on.exchangeBind("amq.topic", bob + "-x", bob + ".#"),
+                        on -> on.exchangeDeclare(
+                                bob + "-y", "direct", false, false, Map.of("alternate-exchange", "amq.topic")),
+                        on -> on.queueDeclare("", false, true, true, Map.of("x-dead-letter-exchange", "amq.topic")),
+                        on -> on.queueDeclare("", false, true, true, expiringTo(ann + ".a"))));
+
+        client.security().createUser("boss", PASSWORD, List.of("administrator"));
+        amqp("boss", "/").exchangeBind("amq.topic", "amq.fanout", "");
+        StompWire subscriber = stomp(ann, "/");
+        subscriber.confirmed("SUBSCRIBE", "", "id:1", "destination:/topic/" + ann + ".a");
+        publish(other, "amq.fanout", ann + ".a", Map.of(), "forged");
+        publish(amqp(ann, "/"), "amq.fanout", ann + ".a", Map.of(), "own");
+
+        assertThat(subscriber.next().body()).isEqualTo("own");
+    }
+
+    private static Map<String, Object> expiringTo(String key) {
+        return Map.of("x-message-ttl", 1, "x-dead-letter-exchange", "amq.topic", "x-dead-letter-routing-key", key);
+    }
+
+    @Test
+    void shouldSendDeadLettersToTheSubjectsOfTheOwner() throws Exception {
+        MqttDialogue device =
+                mqtt(ann, "").send("82 0001 [ ] '" + ann + "/dead 01").expect("90 0001 [ ] 01");
+        Channel own = amqp(ann, "/");
+        own.queueDeclare(ann + "-q", true, false, false, expiringTo(ann + ".dead"));
+
+        publish(own, "", ann + "-q", Map.of(), "expired");
+
+        assertThat(device.next()).endsWith(MqttDialogue.hex("=expired"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"durable:true", "activemq.subscriptionName:mail", "exclusive:false"})
+    void shouldKeepAGeneratedQueueForItsOwner(String kind) throws Exception {
+        String[] subscription = {"id:1", "destination:/exchange/amq.direct/" + ann, kind};
+        List<String> ofNobody = queuesOf(ann);
+        stomp(ann, "/").confirmed("SUBSCRIBE", "", subscription);
+        String queue = queuesOf(ann).stream()
+                .filter(name -> !ofNobody.contains(name))
+                .findAny()
+                .orElseThrow();
+        Channel other = amqp(bob, "/");
+
+        assertThat(queuesOf(bob)).doesNotContain(queue);
+        assertDenied(
+                other,
+                List.of(
+                        on -> on.basicGet(queue, true),
+                        on -> on.queuePurge(queue),
+                        on -> on.queueDelete(queue),
+                        on -> on.queueBind(queue, "amq.direct", bob),
+                        on -> on.queueUnbind(queue, "amq.direct", ann)));
+        if (queue.startsWith("amq.gen-")) {
+            publish(other, "", queue, Map.of(), "a reply");
+        } else {
+            assertDenied(other, List.of(on -> publish(on, "", queue, Map.of(), "")));
+            assertDenied(stomp(bob, "/"), "SUBSCRIBE", subscription);
+            try (HoldfastClient user = connect(bob)) {
+                assertThatThrownBy(() -> user.topics().delete(DeclaredNames.topic("/", queue)))
+                        .hasMessageContaining("belongs to another user");
+            }
+        }
+        stomp(ann, "/").confirmed("SUBSCRIBE", "", "id:1", "destination:/amq/queue/" + queue);
+    }
+
+    @Test
+    void shouldKeepTheOwnerOfAnImportedQueueOrItsLackOfOne() throws Exception {
+        String owned = "stomp-subscription-of-" + ann;
+        String free = "stomp-subscription-free";
+        Channel own = amqp(ann, "/");
+        own.queueDeclare(owned, true, false, false, Map.of("holdfast-owner", bob));
+        QueueDeclaration exported = client.exchanges().queues("/").stream()
+                .map(DeclaredQueue::declaration)
+                .filter(queue -> queue.name().equals(owned))
+                .findAny()
+                .orElseThrow();
+        own.queueDelete(owned);
+
+        client.exchanges().declare(exported);
+        client.exchanges().declare(QueueDeclaration.of(free));
+        own.queueDeclare(free, true, false, false, null);
+        own.queueBind(free, "amq.topic", ann + ".a");
+
+        for (String queue : List.of(owned, free)) {
+            assertThat(own.basicGet(queue, true)).isNull();
+            assertDenied(amqp(bob, "/"), List.of(on -> on.basicGet(queue, true)));
+        }
+    }
+
+    @Test
+    void shouldEndSubscriptionsWithQueuesOfAnyName() throws Exception {
+        StompWire named = stomp(ann, "/");
+        named.confirmed("SUBSCRIBE", "", "id:1", "destination:/topic/" + ann + ".a", "x-queue-name:" + ann + "-shared");
+        Channel own = amqp(ann, "/");
+        own.queueDeclare(ann + "-é", false, true, false, null);
+        own.queueBind(ann + "-é", "amq.topic", ann + ".a");
+
+        client.security().revoke(List.of(onSubjects(ann, Action.CONSUME)));
+
+        assertDenied(own, List.of(on -> on.basicGet(ann + "-é", true)));
+        assertThat(named.next().outcome()).isEqualTo("access_refused");
+    }
+
+    @Test
+    void shouldShowOnlyACheckedUserId() throws Exception {
+        String queue = ann + "-q";
+        StompWire subscriber = stomp(ann, "/");
+        subscriber.confirmed(
+                "SUBSCRIBE", "", "id:1", "destination:/topic/" + ann + ".a", "x-queue-name:" + queue, "durable:true");
+        Channel own = amqp(ann, "/");
+
+        publish(own, "", queue, Map.of("user-id", bob, "user-id ", bob), "");
+        nats(ann).publish(ann + ".a", new Headers().add("amqp-user-id", bob), new byte[0]);
+        try (HoldfastClient user = connect(ann);
+                var producer = user.newProducer()) {
+            producer.send(new ProducerRecord(
+                            queue,
+                            null,
+                            null,
+                            new byte[0],
+                            List.of(new RecordHeader("amqp-user-id", bob.getBytes(UTF_8))),
+                            System.currentTimeMillis()))
+                    .join();
+        }
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(subscriber.next().headers()).doesNotContainKeys("user-id", "user-id ");
+        }
+        subscriber.confirmed("SEND", "", "destination:/amq/queue/" + queue, "user-id:" + ann);
+        assertThat(subscriber.next().header("user-id")).isEqualTo(ann);
+    }
+}

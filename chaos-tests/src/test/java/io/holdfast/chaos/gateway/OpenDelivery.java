@@ -1,0 +1,147 @@
+package io.holdfast.chaos.gateway;
+
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.auth.ApiKeyCredentials;
+import com.google.common.base.Throwables;
+import com.rabbitmq.client.Channel;
+import io.holdfast.chaos.AmqpClients;
+import io.holdfast.chaos.MqttDialogue;
+import io.holdfast.chaos.NatsClients;
+import io.holdfast.chaos.PubSubProject;
+import io.holdfast.chaos.StompWire;
+import io.holdfast.client.Permission.ResourceType;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** How a client of each protocol keeps receiving the messages of a {@link Scene}, whose name is a topic, a queue group and a subject. */
+enum OpenDelivery {
+    GRPC(ResourceType.SUBJECT, "DENIED"),
+    HTTP(ResourceType.SUBJECT, "DENIED"),
+    KAFKA(ResourceType.TOPIC, "DENIED"),
+    AMQP(ResourceType.SUBJECT, "403"),
+    STOMP(ResourceType.EXCHANGE, "access_refused"),
+    MQTT(ResourceType.SUBJECT, "87"),
+    NATS(ResourceType.SUBJECT, "Permissions Violation"),
+    PUBSUB(ResourceType.GROUP, "PERMISSION_DENIED");
+
+    /** One of the kinds of resources on which the client needs {@code consume}. */
+    final ResourceType needed;
+
+    /** A part of the protocol's error for a missing permission. */
+    final String denial;
+
+    OpenDelivery(ResourceType needed, String denial) {
+        this.needed = needed;
+        this.denial = denial;
+    }
+
+    /** Blocks until the node refuses or ends the delivery, and returns its error. */
+    String receive(Login login, Scene scene, Runnable onMessage) throws Exception {
+        return switch (this) {
+            case GRPC -> subscribe(Protocol.GRPC, login, scene.name, onMessage);
+            case HTTP -> subscribe(Protocol.HTTP, login, scene.name, onMessage);
+            case KAFKA -> kafka(login, scene.name, onMessage);
+            case AMQP -> amqp(login, scene.name, onMessage);
+            case STOMP -> stomp(login, scene.name, onMessage);
+            case MQTT -> mqtt(login, scene.name, onMessage);
+            case NATS -> nats(login, scene.name, onMessage);
+            case PUBSUB -> pubSub(login, scene, onMessage);
+        };
+    }
+
+    private static String subscribe(Protocol protocol, Login login, String subject, Runnable onMessage) {
+        try (SubjectGateway gateway = (SubjectGateway) protocol.open(login);
+                Stream<String> values = gateway.subscribe(subject)) {
+            values.forEach(value -> onMessage.run());
+            return "no error";
+        } catch (Refused refused) {
+            return refused.getMessage();
+        }
+    }
+
+    private static String kafka(Login login, String topic, Runnable onMessage) {
+        try (Gateway gateway = Protocol.KAFKA.open(login)) {
+            while (!Thread.interrupted()) {
+                gateway.read(topic).forEach(value -> onMessage.run());
+            }
+            return "no error";
+        } catch (Refused refused) {
+            return refused.getMessage();
+        }
+    }
+
+    private static String amqp(Login login, String key, Runnable onMessage) throws Exception {
+        try (AmqpClients amqp = new AmqpClients()) {
+            Channel channel = amqp.connect(login.cluster().amqpAddress(Login.NODE), factory -> {
+                        factory.useSslProtocol(login.tls());
+                        factory.setUsername(login.user());
+                        factory.setPassword(Login.PASSWORD);
+                    })
+                    .createChannel();
+            CompletableFuture<String> error = new CompletableFuture<>();
+            channel.addShutdownListener(signal -> error.complete(AmqpClients.describe(signal)));
+            String queue = channel.queueDeclare().getQueue();
+            if (catchThrowable(() -> channel.queueBind(queue, "amq.topic", key)) == null) {
+                channel.basicConsume(queue, true, (tag, delivery) -> onMessage.run(), tag -> {});
+            }
+            return error.get();
+        }
+    }
+
+    private static String stomp(Login login, String key, Runnable onMessage) throws IOException {
+        try (StompWire wire = new StompWire(
+                login.cluster().stompAddress(Login.NODE), login.tls().getSocketFactory())) {
+            wire.connect("login:" + login.user(), "passcode:" + Login.PASSWORD);
+            wire.write("SUBSCRIBE", "", "id:1", "destination:/topic/" + key);
+            StompWire.Frame frame = wire.next();
+            for (; frame.command().equals("MESSAGE"); frame = wire.next()) {
+                onMessage.run();
+            }
+            return frame.outcome();
+        }
+    }
+
+    private static String mqtt(Login login, String filter, Runnable onMessage) throws IOException {
+        try (MqttDialogue device = new MqttDialogue(
+                login.cluster().mqttAddress(Login.NODE), login.tls().getSocketFactory())) {
+            device.send("10 'MQTT 05 c2 0000 [ ] ' '" + login.user() + " " + MqttDialogue.string(Login.PASSWORD))
+                    .expectStart("20 00 00");
+            String packet = device.send("82 0001 [ ] '" + filter + " 01").next();
+            for (;
+                    packet.startsWith("3") || packet.equals(MqttDialogue.hex("90 0001 [ ] 01"));
+                    packet = device.next()) {
+                if (packet.startsWith("3")) {
+                    onMessage.run();
+                }
+            }
+            // The reason code ends a SUBACK, and begins a DISCONNECT.
+            return packet.startsWith("90") ? packet.substring(packet.length() - 2) : packet.substring(2, 4);
+        }
+    }
+
+    private static String nats(Login login, String subject, Runnable onMessage) throws Exception {
+        try (NatsClients nats = new NatsClients()) {
+            nats.connect(
+                            login.cluster().natsAddress(Login.NODE),
+                            options -> options.sslContext(login.tls()).userInfo(login.user(), Login.PASSWORD))
+                    .createDispatcher(message -> onMessage.run())
+                    .subscribe(subject);
+            return nats.nextError();
+        }
+    }
+
+    private static String pubSub(Login login, Scene scene, Runnable onMessage) throws IOException {
+        String key = scene.client
+                .security()
+                .createApiKey(login.user(), "for a test", null)
+                .secret();
+        try (PubSubProject project =
+                PubSubProject.secured(login.cluster(), Login.NODE, "holdfast", ApiKeyCredentials.create(key))) {
+            return Throwables.getRootCause(catchThrowable(
+                            () -> project.listenUntilFailure(project.name("subscriptions/" + scene.name), onMessage)))
+                    .toString();
+        }
+    }
+}
