@@ -37,6 +37,7 @@ final class FeedConsumer {
     /** How many of the last messages in the outbox still count for their take. */
     private int uncharged;
 
+    private long idleSinceNanos;
     private boolean isReceiving;
     /** No message waits behind a large one, because a stalled client would keep it on the heap. */
     private boolean isReceivingLarge;
@@ -60,10 +61,16 @@ final class FeedConsumer {
         credits = Stream.concat(terms.credits().stream(), Stream.of(connection.credit()))
                 .toList();
         sinceNanos = serial.nanoTime();
+        idleSinceNanos = sinceNanos;
     }
 
     boolean hasRoom() {
         return outbox.isEmpty() && !isReceivingLarge;
+    }
+
+    /** The time since it has joined, or its client has read all. The maximum while messages wait for the client. */
+    long idleNanos(long nowNanos) {
+        return isReceiving ? Long.MAX_VALUE : nowNanos - idleSinceNanos;
     }
 
     void add(LeasedMessage message) {
@@ -91,6 +98,7 @@ final class FeedConsumer {
                     batch.forEach(LeasedMessage::passedOn);
                     boolean wasFull = !hasRoom();
                     isReceiving = false;
+                    idleSinceNanos = serial.nanoTime();
                     isReceivingLarge = false;
                     flush();
                     if (wasFull) {

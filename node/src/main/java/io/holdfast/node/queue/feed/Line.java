@@ -54,6 +54,7 @@ final class Line {
     private boolean needsHeld = true;
     private boolean isAttending;
     private boolean isPaused;
+    private boolean lacksMemory;
     private int getsInFlight;
     private long calledNanos;
 
@@ -255,6 +256,7 @@ final class Line {
                 ? memory.forReady(recipient, feed.bytesPerTake())
                 : memory.forWait(recipient, feed.bytesPerTake());
         if (granted == null) {
+            lacksMemory = true;
             return;
         }
         Map<Credit, Integer> reserved = hasBacklog ? feed.rotation.reserve(demand) : Map.of();
@@ -290,6 +292,10 @@ final class Line {
         List<TakenRecord> records = response.getRecordsList();
         long onlyId = response.getActiveId();
         activeId = records.isEmpty() ? activeId : onlyId;
+        if (lacksMemory && !records.isEmpty()) {
+            lacksMemory = false;
+            feed.rotation.preferRecentReaders(serial.nanoTime());
+        }
         int given = feed.rotation.deal(
                 records,
                 granted,

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The admitted consumers of a feed, and their credit. Each message goes to a consumer with credit: one of the highest priority, and among
@@ -96,6 +97,13 @@ final class Rotation {
             }
         }
         return byPriority.firstEntry().getValue().iterator().next().connection.recipient();
+    }
+
+    /** While memory is short, a client that has just read must not wait for its turn behind many that may never read. */
+    void preferRecentReaders(long nowNanos) {
+        byPriority.replaceAll((priority, level) -> level.stream()
+                .sorted(Comparator.comparingLong(consumer -> consumer.idleNanos(nowNanos)))
+                .collect(Collectors.toCollection(LinkedHashSet::new)));
     }
 
     /** Takes the credit of a demand, as far as it is still there. {@link #deal} gives back what is left of it. */

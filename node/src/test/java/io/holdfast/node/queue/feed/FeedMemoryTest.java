@@ -99,6 +99,29 @@ class FeedMemoryTest {
     }
 
     @Test
+    void shouldGiveScarceMemoryToTheConsumerThatReads() {
+        Feed feed = queue(0, 5 << 20);
+        for (int i = 0; i < 20; i++) {
+            consume(feed, socket().stopReading()).room = new CompletableFuture<>();
+        }
+        leaders.get(0).append(10);
+        steps.pass(Duration.ofMillis(1));
+        TestSocket ofReader = socket().stopReading();
+        TestConsumer reader = consume(feed, ofReader);
+
+        consumers.get(0).held.get(0).passedOn();
+        sockets.get(0).read();
+        steps.runAll();
+        for (int i = 0; i < 3; i++) {
+            ofReader.read();
+            ofReader.stopReading();
+            steps.runAll();
+        }
+
+        assertThat(reader.offsets).hasSize(4);
+    }
+
+    @Test
     void shouldLimitWhatWaitsForAllConsumersOfAConnection() {
         TestSocket stalled = socket().stopReading();
         for (int i = 0; i < 20; i++) {
