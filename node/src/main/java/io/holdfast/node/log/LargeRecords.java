@@ -2,10 +2,15 @@ package io.holdfast.node.log;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.Striped;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.response.Grant;
 import io.holdfast.v1.StoredRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,18 +21,41 @@ import java.util.function.Supplier;
 final class LargeRecords {
     private static final int LARGE_BYTES = 256 << 10;
 
+    private final NodeContext node;
+    private final Striped<Lock> locks = Striped.lock(64);
     private final Cache<Object, Integer> sizes = CacheBuilder.newBuilder()
             .maximumSize(256)
             .expireAfterWrite(Duration.ofSeconds(10))
             .build();
 
+    LargeRecords(NodeContext node) {
+        this.node = node;
+    }
+
     /**
      * Runs a read, and gets the memory for its first record, which may exceed the grant.
      *
-     * @param key equal for reads that begin with the same record
+     * @param start equal for reads of the partition that begin with the same record
      * @throws io.holdfast.consensus.Refusal as {@link Grant#need}
      */
-    <R> R read(Object key, Grant grant, Supplier<R> read, Function<R, List<StoredRecord>> recordsOf) {
+    <R> R read(GroupId group, Object start, Grant grant, Supplier<R> read, Function<R, List<StoredRecord>> recordsOf) {
+        Object key = List.of(group, start);
+        TopicRow topic = node.state().image().topic(group.topicId());
+        if (topic == null
+                || topic.getConfig().getMaxMessageBytes()
+                        <= node.config().limits().batchBytesMax()) {
+            return readOnce(key, grant, read, recordsOf);
+        }
+        Lock lock = locks.get(key); // or else all threads could hold the largest record before the first knows its size
+        lock.lock();
+        try {
+            return readOnce(key, grant, read, recordsOf);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <R> R readOnce(Object key, Grant grant, Supplier<R> read, Function<R, List<StoredRecord>> recordsOf) {
         Integer known = sizes.getIfPresent(key);
         if (known != null) {
             grant.need(known);

@@ -23,11 +23,12 @@ import java.util.concurrent.CompletableFuture;
 final class LastValueReads {
     private final NodeContext node;
     private final Reads reads;
-    private final LargeRecords large = new LargeRecords();
+    private final LargeRecords large;
 
     LastValueReads(NodeContext node, Reads reads) {
         this.node = node;
         this.reads = reads;
+        this.large = new LargeRecords(node);
     }
 
     CompletableFuture<ReadLastValuesResponse> read(
@@ -54,7 +55,8 @@ final class LastValueReads {
                         throw LastValuesToken.invalid();
                     }
                     ReadLastValuesResponse page = large.read(
-                            List.of(group, from.asOf(), request.hashCode()),
+                            group,
+                            List.of(from.asOf(), request.hashCode()),
                             grant,
                             () -> page(group, replica, request, selection, from, Math.min(bytesMax, grant.bytes())),
                             ReadLastValuesResponse::getRecordsList);

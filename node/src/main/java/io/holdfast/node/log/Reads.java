@@ -55,7 +55,7 @@ public final class Reads {
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final SliceMemory sliceMemory;
-    private final LargeRecords large = new LargeRecords();
+    private final LargeRecords large;
 
     Reads(NodeContext node) {
         this.state = node.state();
@@ -65,6 +65,7 @@ public final class Reads {
         this.batches = new BatchReader(state, limits, metrics);
         this.executor = node.executor();
         this.timer = node.timer();
+        this.large = new LargeRecords(node);
         this.sliceMemory = new SliceMemory(
                 SLICE_MEMORY_BYTES,
                 2 * Runtime.getRuntime().availableProcessors(),
@@ -362,7 +363,8 @@ public final class Reads {
             }
         };
         ReadResponse response = large.read(
-                List.of(group, offset, request.getSubjectsList().hashCode()),
+                group,
+                List.of(offset, request.getSubjectsList().hashCode()),
                 grant,
                 () -> readSlice(group, replica, request, offset, granted, bytesMax),
                 ReadResponse::getRecordsList);

@@ -14,10 +14,11 @@ public final class Recipient {
 
     final ResponseBudget budget;
     final Supplier<String> owner;
+    final long connectedNanos;
 
     // Guarded by the budget.
     /** Outlasts a request, so that a client that polls keeps its place among the waiters. */
-    final Map<SizeClass, Waiters.Arrival> unservedSince = new HashMap<>();
+    final Map<SizeClass, Long> unservedSinceNanos = new HashMap<>();
 
     long heldBytes;
     volatile boolean isSlow;
@@ -26,6 +27,7 @@ public final class Recipient {
     Recipient(ResponseBudget budget, Supplier<String> owner) {
         this.budget = budget;
         this.owner = owner;
+        this.connectedNanos = budget.timer.nanoTime();
     }
 
     /**

@@ -35,7 +35,7 @@ public final class ResponseBudget {
 
     private final MemoryShare share;
     final Executor executor;
-    private final Timer timer;
+    final Timer timer;
     private final List<SizeClass> classes;
     private final AtomicBoolean isShareShort = new AtomicBoolean();
 
@@ -80,7 +80,7 @@ public final class ResponseBudget {
             granted = own.tryReserve(recipient, least);
         }
         if (granted != null) {
-            recipient.unservedSince.remove(own);
+            recipient.unservedSinceNanos.remove(own);
         }
         return granted;
     }
@@ -104,7 +104,7 @@ public final class ResponseBudget {
         }
         long bytes = least(bytesMin, bytesMax);
         SizeClass own = classOf(bytes);
-        Waiters.Arrival since = recipient.unservedSince.computeIfAbsent(own, first -> own.arrive(timer.nanoTime()));
+        long since = recipient.unservedSinceNanos.computeIfAbsent(own, first -> timer.nanoTime());
         Waiter waiter =
                 new Waiter(recipient, own.account(recipient), bytes, since, waitersSoFar++, new CompletableFuture<>());
         waiter.granted().whenComplete((granted, failure) -> {
@@ -139,7 +139,7 @@ public final class ResponseBudget {
     }
 
     private void grant(Waiter waiter, Reservation granted) {
-        waiter.recipient().unservedSince.remove(waiter.account().sizeClass());
+        waiter.recipient().unservedSinceNanos.remove(waiter.account().sizeClass());
         unlessStopping(() -> executor.execute(() -> {
             if (!waiter.granted().complete(granted)) {
                 granted.close();
@@ -233,7 +233,7 @@ public final class ResponseBudget {
     private synchronized long awaitedBytes(SizeClass sizeClass, boolean alsoBySlow, long now) {
         return sizeClass
                 .waiters()
-                .filter(one -> now - one.arrival().nanos() >= PATIENCE_NANOS && (alsoBySlow || !one.recipient().isSlow))
+                .filter(one -> now - one.sinceNanos() >= PATIENCE_NANOS && (alsoBySlow || !one.recipient().isSlow))
                 .mapToLong(Waiter::bytes)
                 .sum();
     }

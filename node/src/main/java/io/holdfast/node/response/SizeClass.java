@@ -1,12 +1,10 @@
 package io.holdfast.node.response;
 
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.response.Waiters.Arrival;
 import io.holdfast.node.response.Waiters.Waiter;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class SizeClass {
-    private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     final long responseBytesMax;
     private final int eighths;
@@ -32,7 +29,6 @@ final class SizeClass {
     private long heldBytes;
     private long demotedBytes;
     private long turn;
-    private @Nullable Arrival lastArrival;
 
     /** Under which limits memory is held or awaited. */
     record Account(SizeClass sizeClass, String owner, boolean isDemoted) {
@@ -104,11 +100,6 @@ final class SizeClass {
             demotedBytes += account.isDemoted ? bytes : 0;
             heldByOwner.merge(account.owner, bytes, (held, more) -> held + more == 0 ? null : held + more);
         }
-    }
-
-    Arrival arrive(long nowNanos) {
-        lastArrival = new Arrival(nowNanos, lastArrival == null || nowNanos - lastArrival.nanos() >= ALONE_NANOS);
-        return lastArrival;
     }
 
     void enqueue(Waiter waiter) {

@@ -7,12 +7,19 @@ final class Transfer {
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long DURATION_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
+    /** Progress comes in steps of the client's window. At the speed that a large response needs, a shorter time shows some. */
+    private static final long LARGE_TRIAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long LARGE_BYTES = 4_000_000;
+
     final Reservation reservation;
     final SizeClass sizeClass;
     final Outlet outlet;
     final long beganNanos;
 
-    private long firstSentBytes = -1;
+    private int measurements;
+    private long firstNanos;
+    private long firstSentBytes;
     private long sentBytes;
     private long progressNanos;
 
@@ -25,8 +32,12 @@ final class Transfer {
 
     void measure(long nowNanos) {
         long sent = outlet.sentBytes();
-        if (firstSentBytes < 0 || sent != sentBytes) {
-            firstSentBytes = firstSentBytes < 0 ? sent : firstSentBytes;
+        boolean isFirst = measurements++ < 2; // an outlet may answer as of the call before
+        if (isFirst) {
+            firstNanos = nowNanos;
+            firstSentBytes = sent;
+        }
+        if (isFirst || sent != sentBytes) {
             sentBytes = sent;
             progressNanos = nowNanos;
         }
@@ -38,8 +49,8 @@ final class Transfer {
 
     /** Whether the response takes minutes at the client's speed. */
     boolean isVerySlow(long nowNanos) {
-        long nanos = nowNanos - beganNanos;
-        return nanos > STALL_NANOS
+        long nanos = nowNanos - firstNanos;
+        return nanos > (reservation.bytes() >= LARGE_BYTES ? LARGE_TRIAL_NANOS : STALL_NANOS)
                 && (double) (sentBytes - firstSentBytes) * DURATION_NANOS_MAX / nanos < reservation.bytes();
     }
 }

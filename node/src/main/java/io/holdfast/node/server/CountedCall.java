@@ -25,7 +25,7 @@ final class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private CountedCall(ServerCall<Q, R> call, ResponseSlot slot) {
         super(call);
         this.slot = slot;
-        if (!hasOneResponse() || call.getMethodDescriptor().isSafe()) {
+        if (!hasOneResponse() || onlyReads()) {
             outlet.allowRepetition();
         }
     }
@@ -40,6 +40,12 @@ final class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return handler.startCall(new CountedCall<>(call, slot), headers);
     }
 
+    /** Pub/Sub does not mark its lists as safe. */
+    private boolean onlyReads() {
+        return getMethodDescriptor().isSafe()
+                || getMethodDescriptor().getFullMethodName().contains("/List");
+    }
+
     private boolean hasOneResponse() {
         return getMethodDescriptor().getType().serverSendsOneMessage();
     }
@@ -50,7 +56,7 @@ final class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (!hasOneResponse()) {
             super.sendMessage(response);
             hold(slot.take(bytes));
-        } else if (getMethodDescriptor().isSafe() && !slot.tryFit(bytes)) {
+        } else if (onlyReads() && !slot.tryFit(bytes)) {
             isRefused = true;
         } else {
             super.sendMessage(response);

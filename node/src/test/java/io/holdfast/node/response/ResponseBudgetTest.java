@@ -87,9 +87,9 @@ class ResponseBudgetTest {
                 .orElseThrow();
         CompletableFuture<Reservation> newest = connection().reserve(LARGEST, LARGEST);
 
-        pass(9);
-        assertThat(newest).isNotDone();
         pass(3);
+        assertThat(newest).isNotDone();
+        pass(9);
 
         assertThat(newest).isCompleted();
         assertThat(oldest.granted).isCompleted();
@@ -106,6 +106,20 @@ class ResponseBudgetTest {
         pass(25);
 
         assertThat(lone).isCompleted();
+    }
+
+    @Test
+    void shouldServeANewConnectionThatBeginsToWaitAmidOldOnes() {
+        List<Recipient> followers =
+                Stream.generate(this::connection).limit(1000).toList();
+        pass(1);
+
+        followers.subList(0, 500).forEach(one -> new Reader(one, LARGEST, 0));
+        CompletableFuture<Reservation> newcomer = connection().reserve(LARGEST, LARGEST);
+        followers.subList(500, 1000).forEach(one -> new Reader(one, LARGEST, 0));
+        pass(12);
+
+        assertThat(newcomer).isCompleted();
     }
 
     @Test
