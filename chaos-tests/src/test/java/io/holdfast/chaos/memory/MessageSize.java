@@ -5,10 +5,10 @@ import java.util.stream.Stream;
 
 /** What slow clients upload and receive. */
 enum MessageSize {
-    SMALL,
+    SMALL(1),
 
     /** The largest message of the protocol. */
-    LARGEST;
+    LARGEST(1 << 20);
 
     static final int SMALL_BYTES = 1_000;
 
@@ -17,6 +17,13 @@ enum MessageSize {
 
     /** For 1,000 clients, more than the direct memory. */
     private static final int LARGE_BYTES_TOGETHER = 3 << 20;
+
+    /** The gauges must rise by so much. */
+    final long pressureBytesMin;
+
+    MessageSize(long pressureBytesMin) {
+        this.pressureBytesMin = pressureBytesMin;
+    }
 
     int bytes(ServedProtocol protocol) {
         return this == SMALL ? SMALL_BYTES : protocol.bodyBytesMax;

@@ -2,87 +2,58 @@ package io.holdfast.chaos.memory;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
-import static io.holdfast.chaos.memory.ProtocolClients.NODE;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multimaps;
 import com.google.common.math.IntMath;
-import io.grpc.ManagedChannel;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import io.holdfast.chaos.memory.SlowClient.Plan;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.v1.CreateQueueGroupRequest;
-import io.holdfast.v1.CreateTopicRequest;
-import io.holdfast.v1.DescribeQueueGroupRequest;
-import io.holdfast.v1.LogServiceGrpc;
-import io.holdfast.v1.QueueConfig;
-import io.holdfast.v1.QueueGroupServiceGrpc;
-import io.holdfast.v1.ReadRequest;
-import io.holdfast.v1.Start;
-import io.holdfast.v1.TopicConfig;
-import io.holdfast.v1.TopicPartition;
-import io.holdfast.v1.TopicServiceGrpc;
+import io.holdfast.v1.QueuePartition;
 import java.io.IOException;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowingConsumer;
 
-/** The topic of one protocol, with its slow clients and its well-behaved client. One thread at a time; any thread may describe it. */
+/** The slow clients of one protocol, a well-behaved client of their topic, and one of another topic. */
 final class ProtocolLoad {
     /** Each queue group delivers all messages, so a few large ones keep many consumers busy. */
     private static final int CLIENTS_PER_GROUP = 2;
 
     private static final int GROUPS_MAX = 300;
-    private static final int RETRY_MS = 500;
+    private static final int MEDIUM_BYTES = 100_000;
     private static final int FAST_UPLOAD_BYTES_MAX = 3 << 20;
-    private static final AtomicInteger TOPICS = new AtomicInteger();
 
     private final ServedProtocol protocol;
     private final MessageSize size;
-    private final HoldfastClient client;
+    private final FastClient sameTopic;
+    private final FastClient otherTopic;
     private final ProtocolClients clients;
-    private final ManagedChannel api;
-    private final List<String> groups = new ArrayList<>();
+    private final Set<String> groups = new HashSet<>();
     private final ListMultimap<String, Plan> readers =
             MultimapBuilder.treeKeys().arrayListValues().build();
     private final List<Plan> uploaders = new ArrayList<>();
-    private long acknowledged;
-    private volatile String activity = "prepares";
-    private volatile String lastRefusal = "none";
-    private volatile long longestSmallMs;
-    private volatile long bulkMs;
+    private volatile CompletableFuture<Void> bulk = CompletableFuture.completedFuture(null);
 
     ProtocolLoad(RunningCluster cluster, HoldfastClient client, ServedProtocol protocol, MessageSize size) {
         this.protocol = protocol;
         this.size = size;
-        this.client = client;
-        this.clients = protocol.clients.apply(cluster, protocol.label() + TOPICS.incrementAndGet());
-        this.api = cluster.channel(NODE);
-    }
-
-    void createTopic() {
-        TopicServiceGrpc.newBlockingStub(api)
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(clients.topic)
-                        .setConfig(TopicConfig.newBuilder()
-                                .addSubjects(clients.topic)
-                                .setMaxMessageBytes(17 << 20))
-                        .build());
-        clients.cluster.leaderOf(client, clients.topic, 0);
-        createGroup(ProtocolClients.OWN_GROUP);
+        this.sameTopic = new FastClient(cluster, client, protocol);
+        this.otherTopic = new FastClient(cluster, client, protocol);
+        this.clients = sameTopic.clients;
     }
 
     /** Publishes the first messages, and divides the clients among the behaviours. */
     void prepare(int count, List<Behaviour> behaviours) throws Exception {
-        roundTrip(size.bodies(protocol));
+        sameTopic.roundTrip(size.bodies(protocol));
         int each = IntMath.divide(count, behaviours.size(), RoundingMode.UP);
         for (Behaviour behaviour : behaviours) {
             if (behaviour == Behaviour.UPLOADS_SLOWLY) {
@@ -91,17 +62,8 @@ final class ProtocolLoad {
                 planReaders(each, behaviour);
             }
         }
-        roundTrip(List.of(Bodies.next(MessageSize.SMALL_BYTES))); // also consumes the uploads
-    }
-
-    private void createGroup(String name) {
-        QueueConfig.Builder config = QueueConfig.newBuilder().setUnlimitedFailures(true);
-        QueueGroupServiceGrpc.newBlockingStub(api)
-                .createQueueGroup(CreateQueueGroupRequest.newBuilder()
-                        .setTopic(clients.topic)
-                        .setName(name)
-                        .setConfig(config)
-                        .build());
+        sameTopic.createGroups(groups);
+        sendSmall(); // also consumes the uploads
     }
 
     private void planUploaders(int count) throws IOException {
@@ -115,10 +77,10 @@ final class ProtocolLoad {
 
     /** The node would refuse a malformed upload, and need no memory for it. */
     private void checkUpload(Script upload) {
-        long before = endOffset();
+        long before = sameTopic.endOffset();
         try (SlowConnections connections = new SlowConnections()) {
             connections.connect(new Plan(upload, Behaviour.UPLOADS_SLOWLY, upload.request().length));
-            await("an upload of " + protocol + " at full speed", PATIENCE, () -> endOffset() > before);
+            await("an upload of " + protocol + " at full speed", PATIENCE, () -> sameTopic.endOffset() > before);
         }
     }
 
@@ -129,10 +91,7 @@ final class ProtocolLoad {
         int groupCount = ways.size() * Math.max(1, Math.min(count / CLIENTS_PER_GROUP, GROUPS_MAX) / ways.size());
         for (int i = 0; i < count; i++) {
             String group = "slow-" + behaviour.ordinal() + "-" + i % groupCount;
-            if (i < groupCount) {
-                createGroup(group);
-                groups.add(group);
-            }
+            groups.add(group);
             String way = ways.get(i % ways.size());
             Script script = clients.readers(group, "member" + i).get(way);
             readers.put(way, new Plan(script, behaviour, script.request().length));
@@ -153,91 +112,63 @@ final class ProtocolLoad {
         return readers.asMap().values().stream().allMatch(way -> way.stream().anyMatch(plan -> plan.hasReceived));
     }
 
-    /** The well-behaved client publishes and receives a small message. */
-    void sendOne() throws Exception {
-        longestSmallMs = Math.max(longestSmallMs, roundTrip(List.of(Bodies.next(MessageSize.SMALL_BYTES))));
-    }
-
-    /** The same with many small messages, or with the largest ones. The slow readers get them too. */
-    void sendBulk() throws Exception {
-        List<String> bodies = size.bodies(protocol);
-        if (!readers.isEmpty()) {
-            activity = "broadcasts";
-            clients.broadcast(bodies);
+    void sendSmall() throws Exception {
+        otherTopic.roundTrip(List.of(Bodies.next(MessageSize.SMALL_BYTES), Bodies.next(MEDIUM_BYTES)));
+        if (isBulkDone()) {
+            sameTopic.roundTrip(List.of(Bodies.next(MessageSize.SMALL_BYTES)));
         }
-        bulkMs = roundTrip(bodies);
     }
 
-    /** Returns its milliseconds. */
-    private long roundTrip(List<String> bodies) throws Exception {
-        activity = "waits for " + bodies.size() + " x " + bodies.get(0).length() + " bytes";
-        Stopwatch time = Stopwatch.createStarted();
-        for (RoundTrip trip = new RoundTrip(bodies, endOffset()); trip.isWaiting(); ) {
-            try {
-                clients.run(trip);
-            } catch (Overload e) {
-                lastRefusal = e.getMessage();
-                Thread.sleep(RETRY_MS);
+    /** Begins a round trip with many small messages, or with the largest ones. The slow readers get them too. */
+    void beginBulk(Executor executor) {
+        ThrowingConsumer<List<String>> send = bodies -> {
+            if (!readers.isEmpty()) {
+                clients.broadcast(bodies);
             }
-        }
-        acknowledged += bodies.size();
-        activity = "is idle";
-        return time.elapsed(MILLISECONDS);
+            sameTopic.roundTrip(bodies);
+        };
+        bulk = CompletableFuture.runAsync(() -> send.accept(size.bodies(protocol)), executor);
     }
 
-    private long endOffset() {
-        ReadRequest request = ReadRequest.newBuilder()
-                .setPartition(TopicPartition.newBuilder().setTopic(clients.topic))
-                .setStart(Start.newBuilder().setLatest(true))
-                .build();
-        return LogServiceGrpc.newBlockingStub(api)
-                .withDeadlineAfter(PATIENCE)
-                .read(request)
-                .getHighWatermark();
+    /** Throws its failure. */
+    boolean isBulkDone() {
+        boolean isDone = bulk.isDone();
+        bulk.getNow(null);
+        return isDone;
     }
 
     long longestSmallMs() {
-        return longestSmallMs;
+        return otherTopic.longestMs();
     }
 
     /** The slow clients have acknowledged nothing, so their groups must still have every message. */
     void assertNothingLost() {
-        assertThat(endOffset()).as("records of %s", clients.topic).isGreaterThanOrEqualTo(acknowledged);
         for (String group : groups) {
-            DescribeQueueGroupRequest request = DescribeQueueGroupRequest.newBuilder()
-                    .setTopic(clients.topic)
-                    .setName(group)
-                    .build();
             await("all records of " + clients.topic + " in " + group, PATIENCE, () -> {
-                var counts = QueueGroupServiceGrpc.newBlockingStub(api)
-                        .describeQueueGroup(request)
-                        .getPartitions(0);
-                return counts.getReady() + counts.getLeased() + counts.getWaiting() == endOffset();
+                QueuePartition counts = sameTopic.describe(group);
+                return counts.getReady() + counts.getLeased() + counts.getWaiting() == counts.getEnd();
             });
         }
     }
 
-    void deleteTopic() {
-        client.topics().delete(clients.topic);
+    List<String> topics() {
+        return List.of(clients.topic, otherTopic.clients.topic);
     }
 
     @Override
     public String toString() {
-        return "%s: the well-behaved client %s; slowest small message %s ms, bulk %s ms, last refusal: %s; %s of %s slow clients have asked; readers with messages: %s"
+        return "%s: other topic: %s; same topic: %s; bulk %s; %s of %s slow clients have asked; readers with messages: %s"
                 .formatted(
                         protocol,
-                        activity,
-                        longestSmallMs,
-                        bulkMs,
-                        lastRefusal,
+                        otherTopic,
+                        sameTopic,
+                        bulk.isDone() ? "done" : "waits",
                         plans().stream().filter(plan -> plan.hasAsked).count(),
                         plans().size(),
                         Maps.transformValues(Multimaps.asMap(readers), ProtocolLoad::describe));
     }
 
     private static String describe(List<Plan> way) {
-        long served = way.stream().filter(plan -> plan.hasReceived).count();
-        return served + "/" + way.size()
-                + (served > 0 ? "" : " after " + way.get(0).lastHeard.replaceAll("\\P{Print}+", " "));
+        return way.stream().filter(plan -> plan.hasReceived).count() + "/" + way.size();
     }
 }

@@ -32,7 +32,6 @@ final class SlowClient extends SimpleChannelInboundHandler<ByteBuf> {
         final int fastBytes;
         volatile boolean hasAsked;
         volatile boolean hasReceived;
-        volatile String lastHeard = "";
 
         /** @param fastBytes how much of the request the client sends at full speed */
         Plan(Script script, Behaviour behaviour, int fastBytes) {
@@ -83,7 +82,6 @@ final class SlowClient extends SimpleChannelInboundHandler<ByteBuf> {
         }
         String text = heard + bytes.toString(ISO_8859_1);
         heard = text.substring(Math.max(0, text.length() - REMEMBERED_BYTES));
-        plan.lastHeard = heard;
         List<Script.Step> opening = plan.script.opening();
         if (step < opening.size() && text.contains(opening.get(step).awaited())) {
             step++;

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
@@ -50,6 +51,9 @@ class SlowClientsIT {
     private static final String ALL = "ALL";
     private static final int LOG_LINES = 25;
 
+    /** In this time, the node ends the first clients that keep memory from others. */
+    private static final int EVICTION_SECONDS = 12;
+
     /** Less than the timeouts after which a node closes slow connections. */
     private static final long ROUND_TRIP_MS_MAX = 20_000;
 
@@ -59,6 +63,7 @@ class SlowClientsIT {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<ProtocolLoad> loads = new ArrayList<>();
     private final Stopwatch time = Stopwatch.createStarted();
+    private String name;
     private MemoryWatch memory;
 
     @AfterEach
@@ -128,22 +133,21 @@ class SlowClientsIT {
 
     private void run(List<ServedProtocol> protocols, List<Behaviour> behaviours, MessageSize size) throws IOException {
         startNode();
-        String name = protocols + " " + behaviours + " " + size;
+        name = protocols + " " + behaviours + " " + size;
         try (HoldfastClient client = cluster.connect()) {
             protocols.forEach(protocol -> loads.add(new ProtocolLoad(cluster, client, protocol, size)));
-            loads.forEach(ProtocolLoad::createTopic);
             memory = new MemoryWatch(cluster);
             for (ProtocolLoad load : loads) {
                 load.prepare(CLIENTS / loads.size(), behaviours);
             }
 
-            serveBesideSlowClients();
+            serveBesideSlowClients(size);
 
+            watchUntil("the largest messages", () -> all(ProtocolLoad::isBulkDone));
             watchUntil("the gauges to return to idle", () -> memory.clientBytes() == 0);
             loads.forEach(ProtocolLoad::assertNothingLost);
-            loads.forEach(ProtocolLoad::deleteTopic);
+            loads.forEach(load -> load.topics().forEach(client.topics()::delete));
             assertThat(log()).noneMatch(line -> line.matches(".*(OutOf\\w*MemoryError|LEAK:).*"));
-            System.out.println(report(name));
         } catch (Exception | AssertionError e) {
             List<String> log = log();
             System.out.println(report(name + " failed: " + e));
@@ -161,24 +165,38 @@ class SlowClientsIT {
         }
     }
 
-    private void serveBesideSlowClients() {
+    private void serveBesideSlowClients(MessageSize size) {
         try (SlowConnections connections = new SlowConnections()) {
             loads.forEach(load -> load.plans().forEach(connections::connect));
-            sendUntil("all slow clients to ask", () -> loads.stream().allMatch(ProtocolLoad::haveAllAsked));
-            inEachProtocol(ProtocolLoad::sendBulk);
+            sendUntil("all slow clients to ask", () -> all(ProtocolLoad::haveAllAsked));
+            loads.forEach(load -> load.beginBulk(threads));
             Stopwatch stay = Stopwatch.createStarted();
             sendUntil(
-                    "the slow clients to get messages and memory",
+                    "the slow clients to take memory",
                     () -> stay.elapsed(SECONDS) >= STAY_SECONDS
-                            && memory.highestClientBytes() > 0
-                            && loads.stream().allMatch(ProtocolLoad::haveReadersReceived));
+                            && memory.highestClientBytes() >= size.pressureBytesMin);
+            if (size == MessageSize.SMALL) {
+                sendUntil(
+                        "messages for all kinds of readers",
+                        () -> all(ProtocolLoad::isBulkDone) && all(ProtocolLoad::haveReadersReceived));
+            } else {
+                // The node has room for only a few of these messages, and cannot know which new connection is fast.
+                sendUntil(
+                        "the largest messages",
+                        () -> all(ProtocolLoad::isBulkDone) || stay.elapsed(SECONDS) >= EVICTION_SECONDS);
+            }
+            System.out.println(report(name));
         }
+    }
+
+    private boolean all(Predicate<ProtocolLoad> condition) {
+        return loads.stream().allMatch(condition);
     }
 
     private void sendUntil(String what, BooleanSupplier condition) {
         await(what, WAIT_MAX.plusSeconds(STAY_SECONDS), () -> {
             boolean isLast = condition.getAsBoolean();
-            inEachProtocol(ProtocolLoad::sendOne);
+            inEachProtocol(ProtocolLoad::sendSmall);
             return isLast;
         });
     }

@@ -27,6 +27,7 @@ import io.holdfast.v1.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Clients of Holdfast's own API. */
@@ -82,13 +83,16 @@ final class SlowGrpc extends ProtocolClients {
         try {
             var log = LogServiceGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE);
             for (PublishResult result :
-                    write(() -> log.publish(publish(trip.bodies))).getResultsList()) {
+                    call(() -> log.publish(publish(trip.bodies))).getResultsList()) {
                 if (result.hasError()) {
                     throw new Overload(result);
                 }
             }
             for (long offset = trip.offset; trip.isWaiting(); ) {
-                ReadResponse response = log.read(read(offset));
+                ReadResponse response = unlessBusy(
+                        log::read,
+                        read(offset),
+                        ReadResponse.newBuilder().setNextOffset(offset).build());
                 response.getRecordsList()
                         .forEach(stored ->
                                 trip.received(stored.getRecord().getValue().toStringUtf8()));
@@ -106,15 +110,24 @@ final class SlowGrpc extends ProtocolClients {
                 .build();
     }
 
-    static <T> T write(Supplier<T> call) throws Overload {
+    static <T> T call(Supplier<T> method) throws Overload {
         try {
-            return call.get();
+            return method.get();
         } catch (StatusRuntimeException e) {
             if (Set.of(Status.Code.RESOURCE_EXHAUSTED, Status.Code.UNAVAILABLE)
                     .contains(e.getStatus().getCode())) {
                 throw new Overload(e);
             }
             throw e;
+        }
+    }
+
+    /** A read that has waited for memory in vain counts as an empty one. */
+    static <Q, R> R unlessBusy(Function<Q, R> read, Q request, R empty) {
+        try {
+            return call(() -> read.apply(request));
+        } catch (Overload e) {
+            return empty;
         }
     }
 

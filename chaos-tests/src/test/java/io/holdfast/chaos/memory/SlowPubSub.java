@@ -8,6 +8,7 @@ import com.google.pubsub.v1.AcknowledgeRequest;
 import com.google.pubsub.v1.PublishRequest;
 import com.google.pubsub.v1.PublisherGrpc;
 import com.google.pubsub.v1.PullRequest;
+import com.google.pubsub.v1.PullResponse;
 import com.google.pubsub.v1.StreamingPullRequest;
 import com.google.pubsub.v1.SubscriberGrpc;
 import io.grpc.ManagedChannel;
@@ -56,13 +57,15 @@ final class SlowPubSub extends ProtocolClients {
     void run(RoundTrip trip) throws Overload {
         ManagedChannel channel = SlowGrpc.connect(address);
         try {
-            SlowGrpc.write(() -> PublisherGrpc.newBlockingStub(channel)
+            SlowGrpc.call(() -> PublisherGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(PATIENCE)
                     .publish(publish(trip.bodies)));
             var subscriber = SubscriberGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE);
             while (trip.isWaiting()) {
                 var acknowledge = AcknowledgeRequest.newBuilder().setSubscription(subscriptions + OWN_GROUP);
-                for (var pulled : subscriber.pull(pull(OWN_GROUP)).getReceivedMessagesList()) {
+                PullResponse response =
+                        SlowGrpc.unlessBusy(subscriber::pull, pull(OWN_GROUP), PullResponse.getDefaultInstance());
+                for (var pulled : response.getReceivedMessagesList()) {
                     trip.received(pulled.getMessage().getData().toStringUtf8());
                     acknowledge.addAckIds(pulled.getAckId());
                 }
