@@ -144,14 +144,14 @@ limits:
   read-size: 4MiB
   # Bytes of batches that are not acknowledged yet, per partition and for the whole node. If there are more, the node refuses
   # a write (OVERLOADED) and says when to retry. The limit of the node also applies, counted separately, to all requests that
-  # clients send: from their first byte until their answer. A single user can have half of that.
+  # clients send: from their last byte until their answer. A single user can have half of that.
   partition-in-flight: 16MiB
   node-in-flight: 64MiB
   # Bytes of scheduled records per partition. If there are more, the node refuses further ones (TOPIC_FULL).
   scheduled-size: 4GiB
   # All retained messages of the cluster, on disk. The setting of the node that leads them counts.
   retained-size: 1GiB
-  # Number of connections to each port, except the Raft port. The node closes further ones at once.
+  # Number of connections to each port, except the Raft port. The node refuses further ones, and those that its heap cannot hold.
   connections: 8000
   # Number of subscriptions to subjects per connection of a gateway, or per call. The node refuses further ones.
   subscriptions: 100000

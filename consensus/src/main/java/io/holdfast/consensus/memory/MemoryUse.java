@@ -5,7 +5,7 @@ import java.util.Locale;
 /** The shares of the budget. Each has a guaranteed and a largest part, in percent of the budget for its kind of memory. */
 public enum MemoryUse {
     /** Connections, and their channels, streams and consumers. */
-    CONNECTIONS(MemoryKind.HEAP, 5, 40),
+    CONNECTIONS(MemoryKind.HEAP, 5, 60),
 
     /** Complete requests, until the answer. */
     REQUESTS(MemoryKind.HEAP, 8, 40),
@@ -62,6 +62,9 @@ public enum MemoryUse {
 
     /** Requests that have arrived in part. */
     UPLOADS(MemoryKind.DIRECT, 15, 40),
+
+    /** What gRPC clients have sent ahead, for calls that are not ready for it. */
+    GRPC_WINDOWS(MemoryKind.DIRECT, 0, 50),
 
     /** Frames that wait for the sockets of NATS, MQTT, AMQP and STOMP. */
     SOCKETS(MemoryKind.DIRECT, 15, 40),

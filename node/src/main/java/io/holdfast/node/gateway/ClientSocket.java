@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.ConnectionMemory.Account;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.MemoryOwner;
 import io.holdfast.node.request.Principal;
@@ -16,6 +17,7 @@ import io.holdfast.node.response.Outlet;
 import io.holdfast.node.response.Recipient;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.response.ResponseSlot;
+import io.holdfast.node.server.BoundedServerChannel;
 import io.holdfast.node.server.SocketOutlet;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -29,12 +31,15 @@ import org.jspecify.annotations.Nullable;
 
 /** What the node knows of a client's connection in any protocol: where it comes from, and for which users it counts. Any thread. */
 public final class ClientSocket {
+    private static final int SMALL_READ_BYTES = 16 << 10;
+
     private final Channel channel;
     private final SocketOutlet outlet;
     private final Recipient recipient;
     private final Supplier<PendingResponse> jsonResponse = Suppliers.memoize(this::newJsonResponse);
     private final UserConnections.Connection counted;
     private final InboundMemory memory;
+    private final Account account;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile String address = "";
 
@@ -46,6 +51,7 @@ public final class ClientSocket {
         int port = channel.localAddress() instanceof InetSocketAddress own ? own.getPort() : 0;
         this.recipient = responses.recipient(() -> port + "/" + lastUser().name());
         this.memory = memory;
+        this.account = BoundedServerChannel.accountOf(channel);
         channel.closeFuture().addListener(done -> {
             counted.closed();
             closed.complete(null);
@@ -110,14 +116,33 @@ public final class ClientSocket {
         return new RequestContext(caller, address(), deadline, false, isCounted, closed);
     }
 
-    /** @throws Refusal QUOTA_EXCEEDED if the user has too many connections */
+    /** @throws Refusal QUOTA_EXCEEDED if the node or the user has too many connections */
     void usedBy(Principal user) {
+        account.admit(user);
         counted.usedBy(user);
     }
 
     /** Whose credentials arrived last. */
     Principal lastUser() {
         return counted.lastUser();
+    }
+
+    /**
+     * Counts heap that the connection holds without messages, until {@link #releaseMemory} or its close.
+     *
+     * @throws Refusal OVERLOADED if the node has none for that
+     */
+    public void takeMemory(long bytes) {
+        account.take(bytes);
+    }
+
+    public void releaseMemory(long bytes) {
+        account.release(bytes);
+    }
+
+    /** A connection keeps the buffer of its last read while it waits. */
+    int readBytesMax() {
+        return account.isOneOfMany() ? SMALL_READ_BYTES : Integer.MAX_VALUE;
     }
 
     /** Whose memory the next request uses. */

@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.server.BoundedServerChannel;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -19,7 +20,6 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +30,9 @@ public final class GatewayPort implements Closeable {
             Math.max(2, Math.min(16, Runtime.getRuntime().availableProcessors() / 2));
 
     private static final int CLOSE_SECONDS = 5;
+    private static final int CONNECTION_BYTES = 6 << 10;
 
     private final EventLoopGroup loops;
-    private final AtomicInteger connections = new AtomicInteger();
     private final ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final @Nullable SslContext tls;
     private final boolean acceptsPlaintext;
@@ -45,17 +45,19 @@ public final class GatewayPort implements Closeable {
             int port,
             Setting setting,
             @Nullable SslContext tls,
+            ConnectionMemory memory,
             Consumer<Channel> handlers)
             throws IOException {
         loops = new MultiThreadIoEventLoopGroup(
                 THREADS, new DefaultThreadFactory(protocol, true), NioIoHandler.newFactory());
         this.tls = tls;
         acceptsPlaintext = config.security().acceptsPlaintext();
-        int connectionsMax = config.limits().connectionsMax();
+        ConnectionMemory.Port counted =
+                memory.port(port, config.limits().connectionsMax(), CONNECTION_BYTES, tls != null);
         try {
             listening = new ServerBootstrap()
                     .group(loops)
-                    .channelFactory(() -> new BoundedServerChannel(connectionsMax, connections))
+                    .channelFactory(() -> new BoundedServerChannel(counted, connection -> {}))
                     .option(ChannelOption.SO_REUSEADDR, true)
                     .childOption(ChannelOption.TCP_NODELAY, true)
                     .childOption(ChannelOption.SO_KEEPALIVE, true)

@@ -33,7 +33,14 @@ public record GatewayPorts(
      */
     public GatewayPort open(String protocol, int port, Setting setting, Consumer<ClientSocket> handlers)
             throws IOException {
-        return new GatewayPort(protocol, config, port, setting, tls, channel -> handlers.accept(socket(channel)));
+        return new GatewayPort(
+                protocol,
+                config,
+                port,
+                setting,
+                tls,
+                memory.connections(),
+                channel -> handlers.accept(socket(channel)));
     }
 
     /** Call it once for each connection. */

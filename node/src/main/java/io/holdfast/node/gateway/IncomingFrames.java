@@ -28,6 +28,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
 
     private static final int UNKNOWN_BYTES_MAX = 64 << 10;
 
+    private final ClientSocket socket;
     private final Channel channel;
     private final Upload upload;
     private final Receiver receiver;
@@ -81,6 +82,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
     }
 
     IncomingFrames(ClientSocket socket, Receiver receiver) {
+        this.socket = socket;
         this.channel = socket.channel();
         this.receiver = receiver;
         this.upload = socket.openUpload(this::resume);
@@ -112,7 +114,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
                 rest = bytes == null || channel.pipeline().get(ByteToMessageDecoder.class) != null
                         ? null
                         : bytes.rest();
-                return rest == null ? super.allocate(allocator) : rest;
+                return rest == null ? allocator.ioBuffer(Math.min(guess(), socket.readBytesMax())) : rest;
             }
         });
     }

@@ -2,14 +2,18 @@ package io.holdfast.node.request;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryBudget;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
 
-/** The memory for what clients send, which all ports of a node share. A request has the first until it is complete, then the second. */
-public record InboundMemory(UploadMemory uploads, RequestMemory requests) {
+/** The memory for clients and what they send, which all ports of a node share. A request is an upload until it is complete. */
+public record InboundMemory(
+        ConnectionMemory connections, UploadMemory uploads, RequestMemory requests, MemoryShare grpcWindows) {
     /** @param requestBytesMax see {@link RequestMemory} */
     public static InboundMemory of(MemoryBudget budget, long requestBytesMax, Timer timer) {
         return new InboundMemory(
+                new ConnectionMemory(budget.share(MemoryUse.CONNECTIONS)),
                 new UploadMemory(budget.share(MemoryUse.UPLOADS), timer),
-                new RequestMemory(budget.share(MemoryUse.REQUESTS), requestBytesMax, timer));
+                new RequestMemory(budget.share(MemoryUse.REQUESTS), requestBytesMax, timer),
+                budget.share(MemoryUse.GRPC_WINDOWS));
     }
 }

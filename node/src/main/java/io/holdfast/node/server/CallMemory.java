@@ -10,7 +10,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.grpc.health.v1.HealthGrpc;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.ConnectionMemory.Account;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.MemoryOwner;
 import io.holdfast.node.request.Principal;
@@ -36,6 +38,8 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
     private static final Metadata.Key<String> ENCODING =
             Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
     private static final String NOT_COMPRESSED = "identity";
+    /** The heap of a call and its operation, without messages. */
+    private static final int CALL_BYTES = 4 << 10;
 
     private final InboundMemory memory;
     private final int port;
@@ -49,6 +53,7 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
     /** Null while the incomplete message is small. */
     private @Nullable Upload upload;
 
+    private @Nullable Account account;
     private long incompleteBytes;
     private boolean isClosed;
 
@@ -81,11 +86,29 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
         });
     }
 
-    /** The current call is one of this user. Nothing happens if the port has no limit. */
-    static void belongsTo(Principal user) {
+    /**
+     * The current call is one of this user. Nothing happens if the port has no limit.
+     *
+     * @throws Refusal if the node has no room for the call or its connection
+     */
+    static void admit(ServerCall<?, ?> call, Principal user) {
         CallMemory current = KEY.get();
         if (current != null) {
             current.owner = MemoryOwner.of(user, current.port);
+            Account connection = ConnectionFilter.accountOf(call);
+            if (connection != null) {
+                if (!HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+                    connection.admit(user);
+                }
+                current.takeFrom(connection);
+            }
+        }
+    }
+
+    private synchronized void takeFrom(Account connection) {
+        if (!isClosed) {
+            connection.take(CALL_BYTES);
+            account = connection;
         }
     }
 
@@ -188,6 +211,9 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
         isClosed = true;
         endUpload();
         arrived.forEach(RequestMemory.Request::end);
+        if (account != null) {
+            account.release(CALL_BYTES);
+        }
     }
 
     /** A call that can be refused at any time. After that, its operation gets no more messages, and cannot send any. */

@@ -4,11 +4,16 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
+import io.holdfast.node.request.ConnectionMemory.Account;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.request.UserConnections.Connection;
 import io.holdfast.node.response.Recipient;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.tls.ResumedSessions;
+import io.netty.channel.Channel;
+import java.net.SocketAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +22,15 @@ final class ConnectionFilter extends ServerTransportFilter {
     private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("connection");
     private static final Attributes.Key<Recipient> RECIPIENT = Attributes.Key.create("recipient");
 
+    private static final Attributes.Key<Account> ACCOUNT = Attributes.Key.create("account");
+
     private final UserConnections connections;
     private final ResponseBudget responses;
+    /** gRPC shows only the addresses of a connection. */
+    private final Map<Addresses, Account> accounts = new ConcurrentHashMap<>();
+
+    private record Addresses(
+            @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
     ConnectionFilter(UserConnections connections, ResponseBudget responses) {
         this.responses = responses;
@@ -35,6 +47,18 @@ final class ConnectionFilter extends ServerTransportFilter {
         return call.getAttributes().get(RECIPIENT);
     }
 
+    /** Null if the port does not count connections, or the connection has closed. */
+    static @Nullable Account accountOf(ServerCall<?, ?> call) {
+        return call.getAttributes().get(ACCOUNT);
+    }
+
+    void accepted(Channel channel) {
+        Addresses addresses = new Addresses(channel.localAddress(), channel.remoteAddress());
+        Account account = BoundedServerChannel.accountOf(channel);
+        accounts.put(addresses, account);
+        channel.closeFuture().addListener(closed -> accounts.remove(addresses, account));
+    }
+
     @Override
     public Attributes transportReady(Attributes attributes) {
         Connection connection = connections.opened();
@@ -44,6 +68,12 @@ final class ConnectionFilter extends ServerTransportFilter {
                         RECIPIENT,
                         responses.recipient(
                                 () -> "grpc/" + connection.lastUser().name()));
+
+        Account account = accounts.get(new Addresses(
+                attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+        if (account != null) {
+            ready.set(ACCOUNT, account);
+        }
         SSLSession tls = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         if (tls != null && ResumedSessions.hasExpiredCertificate(tls)) {
             ready.discard(Grpc.TRANSPORT_ATTR_SSL_SESSION); // its calls are anonymous

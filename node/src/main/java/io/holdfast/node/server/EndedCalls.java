@@ -2,12 +2,14 @@ package io.holdfast.node.server;
 
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a client send the rest of a request that the node has refused while it arrived. gRPC discards these bytes, but does not open the
@@ -16,8 +18,14 @@ import io.netty.util.AsciiString;
 final class EndedCalls implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator negotiator;
     private final int requestBytesMax;
+    private final @Nullable MemoryShare windows;
 
-    EndedCalls(InternalProtocolNegotiator.ProtocolNegotiator negotiator, int requestBytesMax) {
+    /** @param windows for {@link UnreadBytes}; null if they have no limit */
+    EndedCalls(
+            InternalProtocolNegotiator.ProtocolNegotiator negotiator,
+            int requestBytesMax,
+            @Nullable MemoryShare windows) {
+        this.windows = windows;
         this.negotiator = negotiator;
         this.requestBytesMax = requestBytesMax;
     }
@@ -25,6 +33,9 @@ final class EndedCalls implements InternalProtocolNegotiator.ProtocolNegotiator 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
         Http2Connection connection = grpc.connection();
+        if (windows != null) {
+            UnreadBytes.limit(connection, windows);
+        }
         connection.addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamHalfClosed(Http2Stream stream) {

@@ -144,7 +144,7 @@ final class GrpcCalls {
             if (connection != null) {
                 connection.usedBy(caller.principal());
             }
-            CallMemory.belongsTo(caller.principal());
+            CallMemory.admit(call, caller.principal());
         } catch (Refusal refusal) {
             close(call, dialect.errors().apply(refusal));
             return null;

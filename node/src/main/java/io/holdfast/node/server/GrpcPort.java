@@ -11,6 +11,7 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.InboundMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -23,16 +24,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC port of a node. It listens from its construction until it is closed. */
 final class GrpcPort implements Closeable {
     private static final int MESSAGE_OVERHEAD_BYTES = 1 << 20;
+    private static final int CONNECTION_BYTES = 8 << 10;
 
     private final ServiceRegistry services = new ServiceRegistry();
-    private final AtomicInteger connections = new AtomicInteger();
+    private final ConnectionMemory.Port counted;
     private final Set<String> onEventLoops = ConcurrentHashMap.newKeySet();
     private final OptionalHttp1 http1;
     private final Server server;
@@ -58,13 +59,15 @@ final class GrpcPort implements Closeable {
             @Nullable ConnectionFilter filter,
             @Nullable InboundMemory memory)
             throws IOException {
-        int connectionsMax = config.limits().connectionsMax();
+        counted = (memory == null ? ConnectionMemory.unlimited() : memory.connections())
+                .port(port, config.limits().connectionsMax(), CONNECTION_BYTES, tls != null);
         int requestBytesMax =
                 Math.max(config.limits().batchBytesMax() * 2, config.limits().topicBatchBytesMax())
                         + MESSAGE_OVERHEAD_BYTES;
         http1 = new OptionalHttp1(negotiator(tls, acceptsPlaintext));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(config.bindHost(), port))
-                .channelFactory(() -> new BoundedServerChannel(connectionsMax, connections))
+                .channelFactory(
+                        () -> new BoundedServerChannel(counted, filter == null ? connection -> {} : filter::accepted))
                 .bossEventLoopGroup(boss)
                 .workerEventLoopGroup(workers)
                 .executor(executor)
@@ -78,7 +81,8 @@ final class GrpcPort implements Closeable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(30, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
-                .protocolNegotiator(new EndedCalls(http1, requestBytesMax))
+                .protocolNegotiator(
+                        new EndedCalls(http1, requestBytesMax, memory == null ? null : memory.grpcWindows()))
                 .fallbackHandlerRegistry(services);
         always.forEach(builder::addService);
         if (filter != null) {
@@ -141,7 +145,7 @@ final class GrpcPort implements Closeable {
     }
 
     int connections() {
-        return connections.get();
+        return counted.connections();
     }
 
     @Override

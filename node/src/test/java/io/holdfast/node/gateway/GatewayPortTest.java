@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.request.ConnectionMemory;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -46,6 +47,7 @@ class GatewayPortTest {
                 number,
                 Setting.LISTEN_NATS_PORT,
                 null,
+                ConnectionMemory.unlimited(),
                 channel -> channel.pipeline().addLast(slowReader));
         try (Socket client = new Socket(host, number)) {
             client.getOutputStream().write(1);

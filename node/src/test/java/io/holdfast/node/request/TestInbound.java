@@ -18,8 +18,10 @@ public final class TestInbound {
         this.requestBytes = requestBytes;
         Timer timer = (task, nanos) -> timed.add(task);
         memory = new InboundMemory(
+                ConnectionMemory.unlimited(),
                 new UploadMemory(MemoryShare.of(uploadBytes), timer),
-                new RequestMemory(MemoryShare.of(2 * requestBytes), requestBytes, timer));
+                new RequestMemory(MemoryShare.of(2 * requestBytes), requestBytes, timer),
+                MemoryShare.of(uploadBytes));
     }
 
     public static TestInbound ample() {

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ServiceDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.request.ApiService;
@@ -39,12 +40,13 @@ import org.junit.jupiter.api.Test;
 /** A client sends more large requests than the node has memory for. */
 class CallMemoryTest {
     private static final int CALLS = 50;
+    private static final int THREADS = 4;
     private static final int REQUEST_BYTES = 1 << 20;
     private static final int MEMORY = 8 * REQUEST_BYTES;
 
     private final TestInbound inbound = new TestInbound(2 * MEMORY, MEMORY);
     private final RequestMemory memory = inbound.memory.requests();
-    private final ExecutorService executor = Executors.newFixedThreadPool(4);
+    private final ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     /** The responses that the test owes. */
     private final BlockingQueue<CompletableFuture<RestoreBatchesResponse>> pending = new LinkedBlockingQueue<>();
 
@@ -114,6 +116,28 @@ class CallMemoryTest {
         }
 
         assertThat(channel.shutdown().awaitTermination(2, TimeUnit.MINUTES)).isTrue();
+    }
+
+    /** A call reads nothing until it has a thread. */
+    @Test
+    void shouldCloseAConnectionWhoseUnreadBytesHaveNoMemory() throws Exception {
+        MemoryShare windows = inbound.memory.grpcWindows();
+        CompletableFuture<Void> busy = new CompletableFuture<>();
+        for (int i = 0; i < THREADS; i++) {
+            executor.execute(busy::join);
+        }
+        ListenableFuture<RestoreBatchesResponse> call = BackupServiceGrpc.newFutureStub(channel)
+                .restoreBatches(RestoreBatchesRequest.newBuilder()
+                        .addBatches(ByteString.copyFrom(new byte[REQUEST_BYTES]))
+                        .build());
+
+        try {
+            windows.take(windows.bytesMax());
+            assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).isInstanceOf(ExecutionException.class);
+            assertThat(windows.used()).isEqualTo(windows.bytesMax());
+        } finally {
+            busy.complete(null);
+        }
     }
 
     private void sendTooMany(BackupServiceFutureStub stub) throws Exception {

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.amqp;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.broker.BrokerSession;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
@@ -8,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** The channels of an open connection. On the event loop. */
 final class AmqpSession {
+    private static final int CHANNEL_BYTES = 2 << 10;
+
     private final Peer peer;
     private final BrokerSession broker;
     private final int channelsMax;
@@ -31,10 +34,25 @@ final class AmqpSession {
                         "number of channels opened (" + lines.size() + ") has reached the negotiated channel_max ("
                                 + channelsMax + ")");
             }
-            line = new ChannelLine(number, peer, broker, waiting, () -> lines.remove(number));
+            takeMemory(command);
+            line = new ChannelLine(number, peer, broker, waiting, () -> remove(number));
             lines.put(number, line);
         }
         line.accept(command);
+    }
+
+    private void takeMemory(Command cause) {
+        try {
+            peer.connection().socket().takeMemory(CHANNEL_BYTES);
+        } catch (Refusal e) {
+            throw AmqpErrors.of(e, cause.method());
+        }
+    }
+
+    private void remove(int number) {
+        if (lines.remove(number) != null) {
+            peer.connection().socket().releaseMemory(CHANNEL_BYTES);
+        }
     }
 
     /** Completes when the channels have done their commands, and the broker has deleted the exclusive queues. */

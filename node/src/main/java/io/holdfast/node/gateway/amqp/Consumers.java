@@ -23,6 +23,8 @@ final class Consumers {
     /** In all channels of a connection. */
     static final int COUNT_MAX = 10_000;
 
+    private static final int CONSUMER_BYTES = 2 << 10;
+
     private final int number;
     private final Peer peer;
     private final BrokerChannel broker;
@@ -69,6 +71,7 @@ final class Consumers {
         Subscription subscription = new Subscription(tag, consume);
         List<Credit> credits = consume.noAck() ? List.of() : List.of(new Credit(prefetch), ofChannel);
         ConsumerTerms terms = new ConsumerTerms(tag, consume.isExclusive(), priority(queue, consume), credits);
+        peer.connection().socket().takeMemory(CONSUMER_BYTES);
         byTag.put(tag, subscription);
         peer.consumers().incrementAndGet();
         peer.metrics().consumers().inc();
@@ -198,6 +201,7 @@ final class Consumers {
             if (!hasEnded) {
                 hasEnded = true;
                 byTag.remove(tag);
+                peer.connection().socket().releaseMemory(CONSUMER_BYTES);
                 peer.consumers().decrementAndGet();
                 peer.metrics().consumers().dec();
             }

@@ -22,6 +22,8 @@ final class MqttConnection implements CommandConnection.Protocol {
     private static final int CHECKS_PER_KEEP_ALIVE = 10;
     /** One and a half times the keep-alive. */
     private static final int SILENT_CHECKS_MAX = 15;
+    /** The heap of a session, besides that of any connection. */
+    private static final int SESSION_BYTES = 4 << 10;
 
     private final CommandConnection connection;
     private final MqttGateway.Shared shared;
@@ -117,6 +119,7 @@ final class MqttConnection implements CommandConnection.Protocol {
             stop();
             return;
         }
+        connection.socket().takeMemory(SESSION_BYTES);
         connection.logIn(connect.authorization(), refusal -> {
             if (refusal != null) {
                 boolean isAnonymous =

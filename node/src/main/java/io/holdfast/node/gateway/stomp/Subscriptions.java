@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Subscriptions {
     static final int COUNT_MAX = 10_000;
 
+    private static final int SUBSCRIPTION_BYTES = 3 << 10;
+
     private final Peer peer;
     private final NamedQueues queues;
     private final @Nullable String clientId;
@@ -105,6 +107,7 @@ final class Subscriptions {
         if (peer.answers().isEnding()) {
             return Answers.DONE;
         }
+        peer.connection().socket().takeMemory(SUBSCRIPTION_BYTES);
         Subscription subscription = new Subscription(peer, asked, queue, this::ended);
         byKey.put(asked.key(), subscription);
         peer.metrics().consumers().inc();
@@ -167,6 +170,7 @@ final class Subscriptions {
         queues.forget(subscription.queue);
         boolean wasActive = byKey.remove(subscription.asked.key(), subscription);
         if (wasActive) {
+            peer.connection().socket().releaseMemory(SUBSCRIPTION_BYTES);
             peer.metrics().consumers().dec();
         }
         return wasActive;
