@@ -2,7 +2,9 @@ package io.holdfast.node.request;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.request.UploadMemory.Upload;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,15 +21,21 @@ import org.jspecify.annotations.Nullable;
 public final class UploadMemory {
     private static final int SLOW_LEVEL_PERCENT = 35;
     private static final int PROMPT_LEVEL_PERCENT = 45;
-    /** Up to here, an upload that proves slow gives up its turn and keeps its bytes. */
-    private static final int DEMOTION_LEVEL_PERCENT = 60;
+    /** Up to here, waiting prompt uploads are read a few at a time. Only that shows which of them stay fast. */
+    private static final int TRIAL_LEVEL_PERCENT = 55;
+    /** Up to here a trial goes on, and an upload that proves slow gives up its turn and keeps its bytes. */
+    private static final int DEMOTION_LEVEL_PERCENT = 65;
+    /** The prompt uploads of an owner with less do not wait for those of others. */
+    private static final int MODEST_OWNER_PERCENT = 4;
     /** For each of the four lanes. */
-    private static final int LANE_PERCENT = 10;
+    private static final int LANE_PERCENT = 9;
 
     /** An upload needs no turn for so many bytes, unless the share is full. */
     private static final int FREE_BYTES = 32 << 10;
 
     private static final int LARGE_BYTES = 2 << 20;
+    /** A slow upload that sent so much while it seemed prompt has more than its part. */
+    private static final int BURST_BYTES = 256 << 10;
     /** About what an upload adds before it asks again. */
     private static final int READ_BYTES = 64 << 10;
 
@@ -35,7 +43,10 @@ public final class UploadMemory {
     private final Timer timer;
     private final OwnedBytes held;
     private final Set<Upload> active = new LinkedHashSet<>();
-    private final List<Lane> lanes = List.of(new Lane(), new Lane(), new Lane(), new Lane());
+    /** Each for small, then for large uploads. */
+    private final List<Lane> promptLanes = List.of(new Lane(), new Lane());
+
+    private final List<Lane> slowLanes = List.of(new Lane(), new Lane());
     private boolean isTicking;
     private boolean hasRefused;
 
@@ -68,24 +79,67 @@ public final class UploadMemory {
     }
 
     private synchronized void tick() {
-        boolean isShort = hasRefused || lanes.stream().anyMatch(lane -> !lane.waiting.isEmpty());
+        boolean isShort = hasRefused || anyWaits(promptLanes) || anyWaits(slowLanes);
         hasRefused = false;
         long expectedBytes = 0;
         for (Upload upload : List.copyOf(active)) {
             if (upload.awaitsClient) {
                 upload.checkProgress(isShort);
-            } else if (upload.waitsIn != null && upload.isBelowLevel(expectedBytes)) {
+            } else if (upload.waitsIn != null && upload.progress.isSlow() && upload.isBelowLevel(expectedBytes)) {
                 expectedBytes += READ_BYTES;
                 upload.stopWaiting();
                 upload.source.resume();
             }
         }
-        lanes.forEach(Lane::giveTurns);
+        slowLanes.forEach(Lane::giveTurns);
+        promptLanes.forEach(Lane::giveTurns);
+        beginTrials();
         if (isShort) {
             share.askForMore();
         }
         isTicking = false;
         keepTicking();
+    }
+
+    private static boolean anyWaits(List<Lane> lanes) {
+        return lanes.stream().anyMatch(lane -> !lane.waiting.isEmpty());
+    }
+
+    /** If the room does not suffice for all, it ends crawling uploads to make more. */
+    private void beginTrials() {
+        long room = percent(TRIAL_LEVEL_PERCENT) - held.used();
+        long neededBytes = 0;
+        for (Lane lane : promptLanes) {
+            for (Upload upload : List.copyOf(lane.waiting)) {
+                neededBytes += Math.min(upload.missingBytes(), LARGE_BYTES);
+                if (neededBytes <= room) {
+                    upload.isOnTrial = true;
+                    upload.stopWaiting();
+                    upload.source.resume();
+                }
+            }
+        }
+        if (neededBytes > 0) {
+            abortCrawling(neededBytes - room);
+        }
+    }
+
+    /** Those first that got the most while they seemed prompt. Steady ones stay unless they exceed their level. */
+    private void abortCrawling(long bytes) {
+        List<Upload> crawling = active.stream()
+                .filter(upload -> (upload.awaitsClient || upload.waitsIn != null)
+                        && upload.turn == null
+                        && upload.progress.isCrawling())
+                .sorted(Comparator.comparingLong(upload -> -upload.progress.promptBytes()))
+                .toList();
+        long excess = crawling.stream().mapToLong(upload -> upload.heldBytes).sum() - percent(SLOW_LEVEL_PERCENT);
+        long freed = 0;
+        for (Upload upload : crawling) {
+            if (freed < bytes && (upload.hasBurst() || freed < excess)) {
+                freed += upload.heldBytes;
+                upload.abort(UploadProgress.TOO_SLOW);
+            }
+        }
     }
 
     private void keepTicking() {
@@ -100,6 +154,15 @@ public final class UploadMemory {
         final Deque<Upload> waiting = new ArrayDeque<>();
         long turnBytes;
         boolean isNewestNext;
+
+        /** One that was fast until the end of its trial comes first. */
+        void enter(Upload upload) {
+            if (upload.isOnTrial && !upload.progress.isSlow()) {
+                waiting.addFirst(upload);
+            } else {
+                waiting.addLast(upload);
+            }
+        }
 
         boolean hasRoomFor(Upload upload) {
             return turnBytes == 0 || turnBytes + upload.missingBytes() <= percent(LANE_PERCENT);
@@ -130,6 +193,7 @@ public final class UploadMemory {
         /** Since it was last allowed to read. One that only trickles must not wait, or its progress would never be checked. */
         private boolean hasGrown;
 
+        private boolean isOnTrial;
         private boolean wasPrompt;
         private @Nullable Lane waitsIn;
         private @Nullable Turn turn;
@@ -149,6 +213,7 @@ public final class UploadMemory {
                 if (requests++ == 0) {
                     owner = owners.get();
                     progress = new UploadProgress();
+                    isOnTrial = false;
                     active.add(this);
                     keepTicking();
                 }
@@ -183,13 +248,13 @@ public final class UploadMemory {
                 return true;
             }
             synchronized (UploadMemory.this) {
-                progress.add(arrivedBytes);
-                if (waitsIn == null && hasGrown && missingBytes() > 0 && needsTurn()) {
+                progress.add(arrivedBytes, size());
+                if (waitsIn == null && hasGrown && missingBytes() > 0 && !isBeingMeasured() && needsTurn()) {
                     Lane lane = lane();
                     if (lane.waiting.isEmpty() && lane.hasRoomFor(this)) {
                         beginTurn(lane);
                     } else {
-                        lane.waiting.add(this);
+                        lane.enter(this);
                         waitsIn = lane;
                     }
                 }
@@ -202,7 +267,7 @@ public final class UploadMemory {
         /** Like {@link #mayRead}, for a protocol that cannot wait and knows no size. It refuses the request instead. */
         public boolean tryRead(long arrivedBytes) {
             synchronized (UploadMemory.this) {
-                progress.add(arrivedBytes);
+                progress.add(arrivedBytes, size());
                 endTurn();
                 if (needsTurn() && lane().hasRoomFor(this)) {
                     beginTurn(lane());
@@ -242,6 +307,16 @@ public final class UploadMemory {
             }
         }
 
+        private boolean hasBurst() {
+            return progress.promptBytes() >= BURST_BYTES;
+        }
+
+        private boolean isBeingMeasured() {
+            return hasBurst()
+                    && progress.isUndecided(size())
+                    && held.used() < percent(DEMOTION_LEVEL_PERCENT + LANE_PERCENT);
+        }
+
         private long size() {
             return Math.max(announcedBytes, heldBytes);
         }
@@ -252,7 +327,7 @@ public final class UploadMemory {
         }
 
         private Lane lane() {
-            return lanes.get((progress.isSlow() ? 2 : 0) + (size() > LARGE_BYTES ? 1 : 0));
+            return (progress.isSlow() ? slowLanes : promptLanes).get(size() > LARGE_BYTES ? 1 : 0);
         }
 
         private boolean needsTurn() {
@@ -261,7 +336,13 @@ public final class UploadMemory {
         }
 
         private boolean isBelowLevel(long moreBytes) {
-            return held.fits(owner, moreBytes, percent(progress.isSlow() ? SLOW_LEVEL_PERCENT : PROMPT_LEVEL_PERCENT));
+            if (progress.isSlow()) {
+                return held.fits(owner, moreBytes, percent(SLOW_LEVEL_PERCENT));
+            }
+            return (held.fits(owner, 0, percent(PROMPT_LEVEL_PERCENT))
+                            && lane().waiting.isEmpty())
+                    || (isOnTrial && held.used() < percent(DEMOTION_LEVEL_PERCENT))
+                    || (held.usedBy(owner) < percent(MODEST_OWNER_PERCENT) && share.available() > 0);
         }
 
         private void beginTurn(Lane lane) {
@@ -284,15 +365,22 @@ public final class UploadMemory {
         }
 
         private void checkProgress(boolean isShort) {
-            if (turn != null && turn.isPrompt && progress.isSlow() && held.used() < percent(DEMOTION_LEVEL_PERCENT)) {
-                endTurn();
-            }
-            long awaitedBytes = turn != null && turn.isPrompt && !turn.lane.waiting.isEmpty() ? size() : 0;
-            String fault = progress.tick(isShort, awaitedBytes);
+            String fault = progress.tick(isShort);
             if (fault != null) {
-                awaitsClient = false;
-                source.abort(fault);
+                abort(fault);
+            } else if (turn != null && turn.isPrompt && progress.isSlow()) {
+                if (held.used() < percent(DEMOTION_LEVEL_PERCENT)) {
+                    endTurn();
+                } else if (progress.isCrawling() && !turn.lane.waiting.isEmpty()) {
+                    abort(UploadProgress.TOO_SLOW);
+                }
             }
+        }
+
+        private void abort(String why) {
+            awaitsClient = false;
+            stopWaiting();
+            source.abort(why);
         }
     }
 }

@@ -7,79 +7,103 @@ import org.jspecify.annotations.Nullable;
 final class UploadProgress {
     private static final int TICKS_PER_SECOND = 4;
     static final Duration TICK = Duration.ofSeconds(1).dividedBy(TICKS_PER_SECOND);
+    static final String TOO_SLOW = "a request arrives too slowly, and others need its memory";
 
     /** After its first second, a prompt upload keeps up 4 MiB/s. */
     private static final int PROMPT_BYTES_PER_TICK = (4 << 20) / TICKS_PER_SECOND;
 
     private static final int SILENT_SECONDS_MAX = 30;
-    /** While memory is short. */
-    private static final int BYTES_PER_SECOND_MIN = 1 << 10;
-    /** An upload for which prompt ones wait must be fast enough to finish in this time. */
-    private static final int AWAITED_SECONDS_MAX = 60;
+    /** While memory is short, an upload needs 1 KiB/s. */
+    private static final int PERIOD_SECONDS = 10;
 
-    private final Period shortPeriod = new Period(2);
-    private final Period longPeriod = new Period(10);
+    private static final int PERIOD_BYTES_MIN = 10 << 10;
+
+    /** An upload crawls if one such part of it, a step, takes more than a second. */
+    private static final int STEPS = 60;
+    /** Without any bytes it has longer, because a fast client or the node can pause. */
+    private static final int SILENT_STEP_SECONDS = 3;
+
     private long bytes;
     private long ticks;
-    private long lastArrivalTick;
+    private long arrivalTick;
     private boolean isSlow;
+    private long promptBytes;
 
-    /** Measures the speed in consecutive periods of one length. */
-    private final class Period {
-        private final int seconds;
-        private long bytesAtStart;
-        private long previousBytes = Long.MAX_VALUE;
+    // Where the current step and period began.
+    private long stepBytes;
+    private long stepTick;
+    private long periodBytes;
+    private long periodTick;
 
-        Period(int seconds) {
-            this.seconds = seconds;
+    private int arrivalTicksOfStep;
+    private boolean wasCrawling;
+
+    /** @param size of the whole upload */
+    void add(long arrived, long size) {
+        if (arrived == 0) {
+            return;
         }
-
-        void tick() {
-            if (ticks % ((long) seconds * TICKS_PER_SECOND) == 0) {
-                previousBytes = bytes - bytesAtStart;
-                bytesAtStart = bytes;
-            }
+        bytes += arrived;
+        if (arrivalTick < ticks) {
+            arrivalTick = ticks;
+            arrivalTicksOfStep++;
         }
-
-        boolean isSlowerThan(long bytesPerSecond) {
-            return isSilentFor(seconds) || Math.max(previousBytes, bytes - bytesAtStart) < bytesPerSecond * seconds;
+        if (!isSlow) {
+            promptBytes = bytes;
         }
-    }
-
-    void add(long arrived) {
-        if (arrived > 0) {
-            bytes += arrived;
-            lastArrivalTick = ticks;
+        if (bytes - stepBytes >= size / STEPS) {
+            wasCrawling = isStepLate();
+            stepBytes = bytes;
+            stepTick = ticks;
+            arrivalTicksOfStep = 0;
         }
-    }
-
-    boolean isSlow() {
-        return isSlow;
+        if (bytes - periodBytes >= PERIOD_BYTES_MIN) {
+            periodBytes = bytes;
+            periodTick = ticks;
+        }
     }
 
     /**
      * Returns why the upload must end, or null.
      *
      * @param isShort whether other uploads lack memory
-     * @param awaitedBytes its size if prompt uploads wait for its turn; otherwise 0
      */
     @Nullable
-    String tick(boolean isShort, long awaitedBytes) {
+    String tick(boolean isShort) {
         ticks++;
-        shortPeriod.tick();
-        longPeriod.tick();
-        boolean holdsUpOthers =
-                isSlow && awaitedBytes > 0 && shortPeriod.isSlowerThan(awaitedBytes / AWAITED_SECONDS_MAX);
-        isSlow |= ticks > TICKS_PER_SECOND + bytes / PROMPT_BYTES_PER_TICK;
-        if (holdsUpOthers || (isShort && longPeriod.isSlowerThan(BYTES_PER_SECOND_MIN))) {
-            return "a request arrives too slowly, and others need its memory";
+        isSlow |= ticks > TICKS_PER_SECOND + bytes / PROMPT_BYTES_PER_TICK || isCrawling();
+        if (isShort && hasPassed(PERIOD_SECONDS, periodTick)) {
+            return TOO_SLOW;
         }
-        return isSilentFor(SILENT_SECONDS_MAX)
+        return hasPassed(SILENT_SECONDS_MAX, arrivalTick)
                 ? "no byte of an incomplete request has arrived for " + SILENT_SECONDS_MAX + " s"
                 : null;
     }
 
-    private boolean isSilentFor(long seconds) {
-        return ticks - lastArrivalTick > seconds * TICKS_PER_SECOND;
+    boolean isSlow() {
+        return isSlow;
+    }
+
+    /** What had arrived before it was slow. */
+    long promptBytes() {
+        return promptBytes;
+    }
+
+    /** Whether all of it would take more than a minute at its latest speed. */
+    boolean isCrawling() {
+        return wasCrawling || isStepLate();
+    }
+
+    /** Whether it has just become slow, and it is not known yet whether it crawls. That takes one whole step. */
+    boolean isUndecided(long size) {
+        return isSlow && !isCrawling() && bytes - promptBytes <= 2 * size / STEPS;
+    }
+
+    private boolean isStepLate() {
+        return hasPassed(arrivalTicksOfStep > 1 ? 1 : SILENT_STEP_SECONDS, stepTick);
+    }
+
+    private boolean hasPassed(long seconds, long sinceTick) {
+        return ticks - sinceTick > seconds * TICKS_PER_SECOND;
     }
 }

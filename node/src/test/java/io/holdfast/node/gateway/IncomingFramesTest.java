@@ -260,6 +260,27 @@ class IncomingFramesTest {
     }
 
     @Test
+    void shouldServeAPromptUploadAmongBurstsThatReconnect() {
+        int large = 4 * PICTURE;
+        List<Client> bursts = new ArrayList<>();
+        Stream.generate(() -> new Client().begin(large)).limit(80).forEach(bursts::add);
+        Client prompt = new Client().begin(large);
+
+        for (int tick = 0; tick < 160 && prompt.requests.isEmpty(); tick++) {
+            for (Client client : bursts) {
+                client.upload(Math.max(500, client.unsent - large + PICTURE / 4));
+                if (bursts.indexOf(client) == 55) {
+                    prompt.upload(large);
+                }
+            }
+            passTime();
+            bursts.replaceAll(client -> client.failure == null ? client : new Client().begin(large));
+        }
+
+        assertThat(prompt.requests).hasSize(1);
+    }
+
+    @Test
     void shouldNotBlameAClientForTheTimeThatItWaits() {
         Runnable release = inbound.exhaustRequests();
         Client client = new Client().begin(PICTURE).upload(PICTURE);
