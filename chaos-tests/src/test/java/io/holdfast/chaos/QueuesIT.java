@@ -27,10 +27,13 @@ import io.holdfast.client.RecordPhase;
 import io.holdfast.client.RedriveResult;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.v1.Delivery;
+import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
+import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReceiveRequest;
 import io.holdfast.v1.ReceiveResponse;
 import io.holdfast.v1.SettleRequest;
@@ -82,6 +85,43 @@ class QueuesIT extends QueueCluster {
         // Another group has it all to itself.
         assertThat(queue(0).poll(ask("once", "m", 10).setGroup("other").build()).getDeliveriesList())
                 .isNotEmpty();
+    }
+
+    /** With one replica, two of the nodes forward each read. */
+    @Test
+    void shouldPollAndReadRecordsThatExceedTheirGrantThroughAnyNode() {
+        client.topics().create("large", 6, 1);
+        ByteString value = ByteString.copyFrom(new byte[900_000]);
+        for (int partition = 0; partition < 6; partition++) {
+            cluster.leaderOf(client, "large", partition);
+            PublishRequest.Builder publish =
+                    PublishRequest.newBuilder().setTopic("large").setPartition(partition);
+            publish.addRecordsBuilder().setValue(value);
+            assertThat(LogServiceGrpc.newBlockingStub(queue(0).getChannel())
+                            .publish(publish.build())
+                            .getResults(0)
+                            .hasError())
+                    .isFalse();
+        }
+
+        for (int node = 0; node < 3; node++) {
+            ReadRequest.Builder read = ReadRequest.newBuilder().setBytesMax(1);
+            read.getPartitionBuilder().setTopic("large");
+            read.getStartBuilder().setOffset(0);
+            assertThat(LogServiceGrpc.newBlockingStub(queue(node).getChannel())
+                            .read(read.build())
+                            .getRecords(0)
+                            .getRecord()
+                            .getValue())
+                    .isEqualTo(value);
+        }
+        Set<Integer> partitions = new HashSet<>();
+        for (int i = 0; partitions.size() < 6; i++) {
+            assertThat(i).as("polls").isLessThan(30);
+            queue(i).poll(ask("large", "m", 1000).build())
+                    .getDeliveriesList()
+                    .forEach(one -> partitions.add(one.getRecord().getPartition()));
+        }
     }
 
     @Test

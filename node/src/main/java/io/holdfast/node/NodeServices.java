@@ -180,7 +180,7 @@ final class NodeServices {
                 new RunningGateways(
                         gateway,
                         base.memory.share(MemoryUse.SOCKETS),
-                        new ConsumerConnections(node.responses(), base.memory.share(MemoryUse.UNSETTLED)),
+                        new ConsumerConnections(base.memory.share(MemoryUse.UNSETTLED)),
                         logins,
                         security.guard().rates(),
                         base.gatewayPorts));

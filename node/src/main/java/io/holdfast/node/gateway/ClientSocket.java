@@ -83,6 +83,10 @@ public final class ClientSocket {
         return outlet.measure();
     }
 
+    Recipient recipient() {
+        return recipient;
+    }
+
     public Outlet outlet() {
         return outlet;
     }

@@ -2,17 +2,15 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.response.ResponseBudget;
 import java.util.concurrent.CompletableFuture;
 
 /** Ties the consumers of each connection to the memory of the node. Any thread. */
-public record ConsumerConnections(ResponseBudget responses, MemoryShare unsettled) {
+public record ConsumerConnections(MemoryShare unsettled) {
     ConsumerConnection open(ClientSocket socket, OutgoingBytes output) {
 
-        String port = socket.channel().localAddress() + "/";
         // In a later task, because the gateway may be in the middle of a frame.
         return new ConsumerConnection(
-                responses.recipient(() -> port + socket.lastUser().name()),
+                socket.recipient(),
                 socket.outlet(),
                 () -> CompletableFuture.completedFuture(output)
                         .thenComposeAsync(OutgoingBytes::whenWritten, output::onLoop),

@@ -12,8 +12,11 @@ public final class Recipient {
     /** One fast response proves little, because the socket's buffer may have taken it. */
     private static final long SLOW_FOR_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** More than the buffers of a socket take. */
+    private static final long PROOF_BYTES = 8 << 20;
+
     final ResponseBudget budget;
-    final Supplier<String> owner;
+    private final Supplier<String> owner;
     final long connectedNanos;
 
     // Guarded by the budget.
@@ -23,6 +26,7 @@ public final class Recipient {
     long heldBytes;
     volatile boolean isSlow;
     private long slowNanos;
+    private long promptBytes;
 
     Recipient(ResponseBudget budget, Supplier<String> owner) {
         this.budget = budget;
@@ -69,9 +73,16 @@ public final class Recipient {
     void readsSlowly(long nowNanos) {
         isSlow = true;
         slowNanos = nowNanos;
+        promptBytes = 0;
     }
 
-    void hasRead(long nowNanos) {
-        isSlow &= nowNanos - slowNanos < SLOW_FOR_NANOS;
+    void hasRead(long bytes, long nowNanos) {
+        isSlow = isSlow && nowNanos - slowNanos < SLOW_FOR_NANOS;
+        promptBytes += isSlow ? 0 : bytes;
+    }
+
+    /** Connections that have proved to be fast count as an owner of their own, so that they do not wait behind the others. */
+    String currentOwner() {
+        return promptBytes < PROOF_BYTES ? owner.get() : "fast " + owner.get();
     }
 }

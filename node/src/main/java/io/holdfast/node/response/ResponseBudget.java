@@ -156,7 +156,7 @@ public final class ResponseBudget {
 
     void ended(Transfer transfer) {
         transfers.remove(transfer);
-        transfer.reservation.recipient().hasRead(timer.nanoTime());
+        transfer.reservation.recipient().hasRead(transfer.reservation.bytes(), timer.nanoTime());
     }
 
     private void checkLater() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Its first half is open to everyone, also to responses of the smaller classes. A reader gets up to a quarter of what is left of it.
  *   <li>In its second half, readers get only what their next record needs.
  *   <li>Its second half is closed to demoted recipients once they hold a quarter: those who read slowly, or hold much.
- *   <li>Its last quarter is closed to an owner who holds the rest.
+ *   <li>Its last quarter is closed to an owner who holds the rest. The only response of an owner may reach beyond its end.
  * </ul>
  */
 final class SizeClass {
@@ -50,7 +50,7 @@ final class SizeClass {
     }
 
     Account account(Recipient recipient) {
-        return new Account(this, recipient.owner.get(), isDemoted(recipient));
+        return new Account(this, recipient.currentOwner(), isDemoted(recipient));
     }
 
     private boolean isDemoted(Recipient recipient) {
@@ -88,7 +88,8 @@ final class SizeClass {
         long guaranteed = share.guaranteedBytes() / 8 * eighths;
         if (heldBytes <= guaranteed / 2 || heldBytes + bytes <= guaranteed) {
             share.take(bytes);
-        } else if (heldBytes + bytes > share.bytesMax() / 8 * eighths || !share.tryTake(bytes)) {
+        } else if (heldBytes + (heldBy(account) == 0 ? 0 : bytes) > share.bytesMax() / 8 * eighths
+                || !share.tryTake(bytes)) {
             return null;
         }
         return new Reservation(recipient, account, bytes);

@@ -50,8 +50,8 @@ final class StreamOutlet implements Outlet {
             context.executor()
                     .execute(
                             () -> { // after the task in which gRPC writes
+                                memory.sending(this);
                                 if (flow.hasFlowControlled(stream)) {
-                                    memory.sending(this);
                                     flow.addFlowControlled(stream, new Marker(memory));
                                 } else {
                                     memory.close();

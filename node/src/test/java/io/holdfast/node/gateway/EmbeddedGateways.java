@@ -141,7 +141,7 @@ public final class EmbeddedGateways {
                 logins,
                 router::openBacklog,
                 new SocketMemory(MemoryShare.of(512 << 20), System::nanoTime),
-                new ConsumerConnections(TestResponses.ample(), MemoryShare.of(64 << 20)),
+                new ConsumerConnections(MemoryShare.of(64 << 20)),
                 Runnable::run);
         channel.pipeline().fireChannelActive();
         return connection;

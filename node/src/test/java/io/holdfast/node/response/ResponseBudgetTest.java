@@ -123,6 +123,19 @@ class ResponseBudgetTest {
     }
 
     @Test
+    void shouldKeepAProvenReaderGoingBesideACrowd() {
+        Recipient fast = connection();
+        new Reader(fast, LARGEST, 0).leave();
+        crowd(LARGEST, 0);
+
+        for (int i = 0; i < 10; i++) {
+            Reader next = new Reader(fast, LARGEST, 0);
+            assertThat(next.granted).isCompleted();
+            next.leave();
+        }
+    }
+
+    @Test
     void shouldEvictNobodyWhileNobodyWaits() {
         Reader stopped = new Reader(connection(), LARGEST, 0);
 
