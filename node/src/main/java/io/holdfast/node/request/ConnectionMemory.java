@@ -167,7 +167,7 @@ public final class ConnectionMemory {
                 if (!(isOrdinary && own == 0) && !fits(owner, more, isOrdinary ? FOR_ORDINARY : FOR_OTHERS)) {
                     throw Refusal.later(
                             ErrorReason.ERROR_REASON_OVERLOADED,
-                            "use fewer channels, consumers or calls at a time: the node has no memory for more",
+                            "use fewer channels, consumers, calls or headers at a time: the node has no memory for more",
                             RETRY);
                 }
                 count(more);

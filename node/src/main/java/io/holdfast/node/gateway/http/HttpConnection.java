@@ -143,7 +143,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 throw Problems.tooLarge(answering.bodyBytesMax());
             }
             opened = answering;
-            bodyBytesMax = HttpUtil.getContentLength(request, answering.bodyBytesMax());
+            bodyBytesMax = HttpUtil.isTransferEncodingChunked(request)
+                    ? answering.bodyBytesMax()
+                    : HttpUtil.getContentLength(request, answering.bodyBytesMax());
             if (waits) {
                 channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }

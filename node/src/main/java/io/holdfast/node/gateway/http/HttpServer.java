@@ -73,9 +73,13 @@ public final class HttpServer implements Closeable {
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_CHARACTERS_MAX)
                 .setMaxHeaderSize(HEADER_CHARACTERS_MAX);
+        HeaderMemory headers = new HeaderMemory(socket::takeMemory);
         socket.channel()
                 .pipeline()
-                .addLast(new HttpServerCodec(limits), new HttpConnection(socket, served, Timeouts.DEFAULT, executor));
+                .addLast(
+                        new HttpServerCodec(headers.counting(limits)),
+                        headers,
+                        new HttpConnection(socket, served, Timeouts.DEFAULT, executor));
     }
 
     /**

@@ -72,6 +72,9 @@ final class Problems {
 
     /** The answer to bytes that are not an HTTP request, or one with too large headers. */
     static Answer undecodable(Throwable cause) {
+        if (cause instanceof Refusal) {
+            return answer(cause, null);
+        }
         int status = cause instanceof TooLongHttpLineException
                 ? 414
                 : cause instanceof TooLongHttpHeaderException ? 431 : 400;
