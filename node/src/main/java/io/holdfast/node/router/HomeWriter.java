@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Stores the messages of all sessions of this node in their homes, and bounds the memory of those that wait. Any thread. */
 final class HomeWriter {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
-    /** Such a message is not refused for the memory that other shares have borrowed. Its sender pauses instead. */
     private static final int SMALL_BYTES = 64 << 10;
 
     final TopicWriter.Resources resources;
@@ -32,13 +31,15 @@ final class HomeWriter {
     /**
      * Takes the memory for a message. The caller then calls {@link #add}, and {@link #release} after the result.
      *
+     * @param canWait whether the caller tries again. Its large messages leave room for callers that would lose theirs
      * @throws Refusal if the node stops, or has no memory left
      */
-    void reserve(int messageBytes) {
+    void reserve(int messageBytes, boolean canWait) {
         // Counted first, so that a drain either sees the message or refuses it.
         long before = bytes.getAndAdd(messageBytes);
-        boolean hasRoom =
-                messageBytes <= SMALL_BYTES ? before < share.bytesMax() : before == 0 || share.available() > 0;
+        boolean hasRoom = canWait && messageBytes > SMALL_BYTES
+                ? before == 0 || (share.available() > 0 && before < share.bytesMax() / 8 * 5)
+                : before < share.bytesMax();
         share.take(messageBytes);
         if (isDraining) {
             release(messageBytes);

@@ -53,7 +53,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         this.listener = listener;
         access = new SessionAccess(router.node.access(), contexts, router::period);
         destinations = new Destinations(router, access);
-        writes = new SessionWrites(router.writer, router.metrics);
+        writes = new SessionWrites(router.writer, router.metrics, false);
         pauses = new Pauses(router, contexts);
         stores = new SessionStores(router, writes);
         awaited = new AwaitedMessages(router, this, destinations, writes, stores);

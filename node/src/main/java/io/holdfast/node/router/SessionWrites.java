@@ -27,6 +27,7 @@ final class SessionWrites {
 
     private final HomeWriter writer;
     private final RouterMetrics metrics;
+    private final boolean canWait;
     /** Guarded by this object, like all that follows. */
     private Round round = new Round();
 
@@ -43,7 +44,9 @@ final class SessionWrites {
         CompletableFuture<Void> ended;
     }
 
-    SessionWrites(HomeWriter writer, RouterMetrics metrics) {
+    /** @param canWait see {@link HomeWriter#reserve} */
+    SessionWrites(HomeWriter writer, RouterMetrics metrics, boolean canWait) {
+        this.canWait = canWait;
         this.metrics = metrics;
         this.writer = writer;
     }
@@ -60,7 +63,7 @@ final class SessionWrites {
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult) {
         int size = size(record);
-        writer.reserve(size);
+        writer.reserve(size, canWait);
         Round mine;
         synchronized (this) {
             mine = round;
@@ -86,7 +89,7 @@ final class SessionWrites {
      */
     CompletableFuture<Void> hold(LogRecord record, Supplier<CompletableFuture<Void>> way) {
         int size = size(record);
-        writer.reserve(size);
+        writer.reserve(size, canWait);
         synchronized (this) {
             bytes += size;
         }

@@ -30,7 +30,7 @@ public final class TopicSender implements PausableSender {
     public TopicSender(Router router, Supplier<RequestContext> contexts) {
         this.router = router;
         access = new SessionAccess(router.node.access(), contexts, router::period);
-        writes = new SessionWrites(router.writer, router.metrics);
+        writes = new SessionWrites(router.writer, router.metrics, true);
         pauses = new Pauses(router, contexts);
     }
 
