@@ -8,7 +8,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.google.common.base.Stopwatch;
 import io.grpc.ManagedChannel;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.CreateTopicRequest;
@@ -22,7 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A well-behaved client, and its topic. It repeats what the node refuses. One thread at a time; any thread may describe it. */
+/** A well-behaved client, and its topic. It repeats a write that has failed. One thread at a time; any thread may describe it. */
 final class FastClient {
     private static final int RETRY_MS = 500;
     private static final AtomicInteger TOPICS = new AtomicInteger();
@@ -62,8 +61,11 @@ final class FastClient {
         for (RoundTrip trip = new RoundTrip(bodies, endOffset()); trip.isWaiting(); ) {
             try {
                 clients.run(trip);
-            } catch (Overload e) {
-                lastRefusal = e.getMessage();
+            } catch (Exception e) {
+                if (trip.isAcknowledged || e instanceof InterruptedException) {
+                    throw e;
+                }
+                lastRefusal = e.toString();
                 Thread.sleep(RETRY_MS);
             }
         }

@@ -115,6 +115,9 @@ final class ProtocolLoad {
     void sendSmall() throws Exception {
         otherTopic.roundTrip(List.of(Bodies.next(MessageSize.SMALL_BYTES), Bodies.next(MEDIUM_BYTES)));
         if (isBulkDone()) {
+            if (!haveReadersReceived()) {
+                clients.broadcast(List.of(Bodies.next(MessageSize.SMALL_BYTES)));
+            }
             sameTopic.roundTrip(List.of(Bodies.next(MessageSize.SMALL_BYTES)));
         }
     }
@@ -162,7 +165,7 @@ final class ProtocolLoad {
                         protocol,
                         otherTopic,
                         sameTopic,
-                        bulk.isDone() ? "done" : "waits",
+                        bulk.isDone() ? "has ended" : "waits",
                         plans().stream().filter(plan -> plan.hasAsked).count(),
                         plans().size(),
                         Maps.transformValues(Multimaps.asMap(readers), ProtocolLoad::describe));

@@ -3,6 +3,8 @@ package io.holdfast.chaos.memory;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.Lists;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,19 +19,22 @@ final class RoundTrip {
     private final Set<String> missing;
     private final long deadline = System.nanoTime() + PATIENCE.toNanos();
 
-    /** The node has refused a write with an error that asks for a retry. */
-    static final class Overload extends Exception {
-        private static final long serialVersionUID = 1;
-
-        Overload(Object answer) {
-            super(answer.toString());
-        }
-    }
+    /** The client sets it. From then on, a failure is no reason to publish again. */
+    boolean isAcknowledged;
 
     RoundTrip(List<String> bodies, long offset) {
         this.bodies = bodies;
         this.offset = offset;
         this.missing = new HashSet<>(bodies);
+    }
+
+    /** Divides the messages for a client that subscribes first, and so must read while it publishes. */
+    List<List<String>> windows(int bytes) {
+        return Lists.partition(bodies, Math.max(1, bytes / bodies.get(0).length()));
+    }
+
+    boolean isWaitingFor(List<String> window) {
+        return isWaiting() && !Collections.disjoint(missing, window);
     }
 
     void received(String body) {

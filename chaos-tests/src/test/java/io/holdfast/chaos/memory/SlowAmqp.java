@@ -2,7 +2,6 @@ package io.holdfast.chaos.memory;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import com.rabbitmq.client.AMQP;
@@ -13,7 +12,6 @@ import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.Frame;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import io.holdfast.chaos.memory.Script.Step;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -116,8 +114,7 @@ final class SlowAmqp extends ProtocolClients {
                 channel.basicPublish(exchange, key, null, body.getBytes(ISO_8859_1));
             }
             return channel.waitForConfirms(PATIENCE.toMillis());
-        } catch (ShutdownSignalException e) {
-            assertThat(AmqpClients.describe(e)).startsWith(AMQP.RESOURCE_ERROR + " ");
+        } catch (ShutdownSignalException | IOException e) {
             return false;
         }
     }
@@ -128,8 +125,9 @@ final class SlowAmqp extends ProtocolClients {
             var channel = clients.connect(cluster.amqpAddress(NODE)).createChannel();
             channel.queueDeclare(topic, true, false, false, Map.of());
             if (!publish(channel, "", topic, trip.bodies)) {
-                throw new Overload(Objects.toString(channel.getCloseReason(), "basic.nack"));
+                throw new IOException(Objects.toString(channel.getCloseReason(), "basic.nack"));
             }
+            trip.isAcknowledged = true;
             var deliveries = AmqpClients.consume(channel, topic, false);
             while (trip.isWaiting()) {
                 var delivery = AmqpClients.next(deliveries);

@@ -50,6 +50,7 @@ class SlowClientsIT {
             Duration.ofSeconds(Long.getLong("holdfast.slow.patience", PATIENCE.toSeconds()));
     private static final String ALL = "ALL";
     private static final int LOG_LINES = 25;
+    private static final long MIXED_PRESSURE_BYTES_MIN = 64 << 20;
 
     /** In this time, the node ends the first clients that keep memory from others. */
     private static final int EVICTION_SECONDS = 12;
@@ -93,10 +94,11 @@ class SlowClientsIT {
     }
 
     @ParameterizedTest
-    @Tag("slow")
     @MethodSource("sizes")
     void shouldServeBesideAllKindsOfSlowClients(MessageSize size) throws IOException {
         run(List.of(ServedProtocol.values()), List.of(Behaviour.values()), size);
+
+        assertThat(memory.highestClientBytes()).as("the pressure").isGreaterThan(MIXED_PRESSURE_BYTES_MIN);
     }
 
     @ParameterizedTest

@@ -9,7 +9,6 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PollRequest;
@@ -24,11 +23,11 @@ import io.holdfast.v1.Start;
 import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.SubscribeRequest;
 import io.holdfast.v1.TopicPartition;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Clients of Holdfast's own API. */
 final class SlowGrpc extends ProtocolClients {
@@ -78,16 +77,16 @@ final class SlowGrpc extends ProtocolClients {
     }
 
     @Override
-    void run(RoundTrip trip) throws Overload {
+    void run(RoundTrip trip) throws IOException {
         ManagedChannel channel = connect(address);
         try {
             var log = LogServiceGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE);
-            for (PublishResult result :
-                    call(() -> log.publish(publish(trip.bodies))).getResultsList()) {
+            for (PublishResult result : log.publish(publish(trip.bodies)).getResultsList()) {
                 if (result.hasError()) {
-                    throw new Overload(result);
+                    throw new IOException("refused: " + result);
                 }
             }
+            trip.isAcknowledged = true;
             for (long offset = trip.offset; trip.isWaiting(); ) {
                 ReadResponse response = unlessBusy(
                         log::read,
@@ -110,23 +109,15 @@ final class SlowGrpc extends ProtocolClients {
                 .build();
     }
 
-    static <T> T call(Supplier<T> method) throws Overload {
-        try {
-            return method.get();
-        } catch (StatusRuntimeException e) {
-            if (Set.of(Status.Code.RESOURCE_EXHAUSTED, Status.Code.UNAVAILABLE)
-                    .contains(e.getStatus().getCode())) {
-                throw new Overload(e);
-            }
-            throw e;
-        }
-    }
-
     /** A read that has waited for memory in vain counts as an empty one. */
     static <Q, R> R unlessBusy(Function<Q, R> read, Q request, R empty) {
         try {
-            return call(() -> read.apply(request));
-        } catch (Overload e) {
+            return read.apply(request);
+        } catch (StatusRuntimeException e) {
+            if (!Set.of(Status.Code.RESOURCE_EXHAUSTED, Status.Code.UNAVAILABLE)
+                    .contains(e.getStatus().getCode())) {
+                throw e;
+            }
             return empty;
         }
     }

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,7 +15,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /** Clients of the HTTP port. */
 final class SlowHttp extends ProtocolClients {
@@ -50,8 +48,9 @@ final class SlowHttp extends ProtocolClients {
     }
 
     @Override
-    void run(RoundTrip trip) throws IOException, Overload {
+    void run(RoundTrip trip) throws IOException {
         publish(trip.bodies);
+        trip.isAcknowledged = true;
         HttpURLConnection follow = open(cluster, path + "/records?from=@" + trip.offset);
         try {
             BufferedReader events = new BufferedReader(new InputStreamReader(follow.getInputStream(), ISO_8859_1));
@@ -68,7 +67,7 @@ final class SlowHttp extends ProtocolClients {
         }
     }
 
-    private void publish(List<String> bodies) throws IOException, Overload {
+    private void publish(List<String> bodies) throws IOException {
         HttpURLConnection post = open(cluster, path + "/records");
         try {
             post.setRequestProperty("Content-Type", "application/json");
@@ -78,12 +77,9 @@ final class SlowHttp extends ProtocolClients {
                     Map.of(
                             "records",
                             bodies.stream().map(body -> Map.of("value", body)).toList()));
-            if (Set.of(429, 503).contains(post.getResponseCode())) {
-                throw new Overload(JSON.readTree(post.getErrorStream()));
-            }
             JsonNode error = JSON.readTree(post.getInputStream()).findValue("error");
             if (error != null) {
-                throw new Overload(error);
+                throw new IOException("refused: " + error);
             }
         } finally {
             post.disconnect();

@@ -6,12 +6,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.common.primitives.Bytes;
 import io.holdfast.chaos.KafkaSocket;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -47,18 +45,15 @@ final class SlowKafka extends ProtocolClients {
     }
 
     @Override
-    void run(RoundTrip trip) throws IOException, Overload {
+    void run(RoundTrip trip) throws IOException {
         try (KafkaSocket socket = KafkaSocket.to(cluster, NODE)) {
             socket.send(PRODUCE_VERSION, produce(trip.bodies));
             var produced = socket.receive(PRODUCE_VERSION, new ProduceResponseData())
                     .responses()
                     .iterator()
                     .next();
-            Errors error = Errors.forCode(produced.partitionResponses().get(0).errorCode());
-            if (error.exception() instanceof RetriableException) {
-                throw new Overload(produced);
-            }
-            error.maybeThrow();
+            Errors.forCode(produced.partitionResponses().get(0).errorCode()).maybeThrow();
+            trip.isAcknowledged = true;
             for (long offset = trip.offset; trip.isWaiting(); ) {
                 socket.send(FETCH_VERSION, fetch(offset));
                 var fetched = socket.receive(FETCH_VERSION, new FetchResponseData())

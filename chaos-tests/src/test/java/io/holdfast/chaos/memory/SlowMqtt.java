@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.CodedInputStream;
 import io.holdfast.chaos.MqttDialogue;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import io.holdfast.chaos.memory.Script.Step;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import javax.net.SocketFactory;
 /** Clients of MQTT 5, with the largest Receive Maximum. {@link MqttDialogue} explains the notation. */
 final class SlowMqtt extends ProtocolClients {
     private static final String CONNECT = "10 'MQTT 05 02 0000 [ 21 ffff ] '";
+    private static final int WINDOW_BYTES = 1 << 20;
     private static final HexFormat HEX = HexFormat.of();
 
     SlowMqtt(RunningCluster cluster, String topic) {
@@ -43,17 +43,25 @@ final class SlowMqtt extends ProtocolClients {
         try (MqttDialogue subscriber = connect();
                 MqttDialogue publisher = connect()) {
             subscriber.send(subscribe(1)).expect("90 0001 [ ] 01");
-            for (int i = 0; i < trip.bodies.size(); i++) {
-                publisher.send(publish(i + 1, trip.bodies.get(i)));
-            }
-            for (int i = 0; i < trip.bodies.size(); i++) {
-                String answer = publisher.next();
-                if (!answer.matches("40....(00)*")) {
-                    throw new Overload(answer);
+            for (List<String> window : trip.windows(WINDOW_BYTES)) {
+                trip.isAcknowledged = false;
+                publishAll(publisher, window);
+                trip.isAcknowledged = true;
+                while (trip.isWaitingFor(window)) {
+                    receive(subscriber, trip);
                 }
             }
-            while (trip.isWaiting()) {
-                receive(subscriber, trip);
+        }
+    }
+
+    private void publishAll(MqttDialogue publisher, List<String> bodies) throws IOException {
+        for (int i = 0; i < bodies.size(); i++) {
+            publisher.send(publish(i + 1, bodies.get(i)));
+        }
+        for (int i = 0; i < bodies.size(); i++) {
+            String answer = publisher.next();
+            if (!answer.matches("40....(00)*")) {
+                throw new IOException("refused: " + answer);
             }
         }
     }

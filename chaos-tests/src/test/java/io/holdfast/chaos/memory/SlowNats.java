@@ -6,11 +6,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.memory.Script.Step;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
-/** Clients of NATS. The protocol has no prefetch: the node sends each message at once. */
+/** Clients of NATS. The protocol has no prefetch. It delivers at most once, so the well-behaved client repeats after any failure. */
 final class SlowNats extends ProtocolClients {
+    private static final int WINDOW_BYTES = 50_000;
+    private static final Duration ARRIVAL = PATIENCE.dividedBy(4);
+
     SlowNats(RunningCluster cluster, String topic) {
         super(cluster, topic);
     }
@@ -43,10 +48,13 @@ final class SlowNats extends ProtocolClients {
                     cluster.natsAddress(NODE),
                     options -> options.noReconnect().socketWriteTimeout(PATIENCE.multipliedBy(2)));
             var subscription = connection.subscribe(topic);
-            trip.bodies.forEach(body -> connection.publish(topic, body.getBytes(ISO_8859_1)));
-            connection.flush(PATIENCE);
-            while (trip.isWaiting()) {
-                trip.received(NatsClients.next(subscription).getData());
+            for (List<String> window : trip.windows(WINDOW_BYTES)) {
+                window.forEach(body -> connection.publish(topic, body.getBytes(ISO_8859_1)));
+                connection.flush(PATIENCE);
+                while (trip.isWaitingFor(window)) {
+                    trip.received(Objects.requireNonNull(subscription.nextMessage(ARRIVAL), "no message")
+                            .getData());
+                }
             }
         }
     }

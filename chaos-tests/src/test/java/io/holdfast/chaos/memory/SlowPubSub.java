@@ -13,7 +13,6 @@ import com.google.pubsub.v1.StreamingPullRequest;
 import com.google.pubsub.v1.SubscriberGrpc;
 import io.grpc.ManagedChannel;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +53,11 @@ final class SlowPubSub extends ProtocolClients {
     }
 
     @Override
-    void run(RoundTrip trip) throws Overload {
+    void run(RoundTrip trip) {
         ManagedChannel channel = SlowGrpc.connect(address);
         try {
-            SlowGrpc.call(() -> PublisherGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(PATIENCE)
-                    .publish(publish(trip.bodies)));
+            PublisherGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE).publish(publish(trip.bodies));
+            trip.isAcknowledged = true;
             var subscriber = SubscriberGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE);
             while (trip.isWaiting()) {
                 var acknowledge = AcknowledgeRequest.newBuilder().setSubscription(subscriptions + OWN_GROUP);

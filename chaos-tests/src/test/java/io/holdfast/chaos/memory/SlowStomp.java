@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.StompWire;
-import io.holdfast.chaos.memory.RoundTrip.Overload;
 import io.holdfast.chaos.memory.Script.Step;
 import java.io.IOException;
 import java.util.List;
@@ -49,16 +48,17 @@ final class SlowStomp extends ProtocolClients {
     }
 
     @Override
-    void run(RoundTrip trip) throws IOException, Overload {
+    void run(RoundTrip trip) throws IOException {
         try (StompWire wire = StompWire.connected(cluster.stompAddress(NODE))) {
             trip.bodies.forEach(
                     body -> wire.write("SEND", body, ownQueue, "receipt:r", "content-length:" + body.length()));
             for (int i = 0; i < trip.bodies.size(); i++) {
                 StompWire.Frame answer = wire.next();
                 if (!answer.command().equals("RECEIPT")) {
-                    throw new Overload(answer);
+                    throw new IOException("refused: " + answer);
                 }
             }
+            trip.isAcknowledged = true;
             wire.write("SUBSCRIBE", "", "id:1", "ack:client-individual", ownQueue);
             while (trip.isWaiting()) {
                 StompWire.Frame message = wire.next();
