@@ -36,7 +36,7 @@
     <!-- The published executables lag behind the jars: newest versions whose Linux x86_64 and aarch64 files resolve. -->
     <protoc.version>4.36.1</protoc.version>
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- Empty: the jar for all platforms, 92 MB. The launcher sets linux64, 32 MB. -->
     <rocksdb.classifier></rocksdb.classifier>
