@@ -11,6 +11,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.cli.security.CertificateAuthority;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.node.tls.CertificateFiles;
 import io.holdfast.pem.Identity;
 import io.holdfast.v1.ListTopicsRequest;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -21,11 +22,13 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A client that connects again resumes its TLS session, and then shows no certificate. */
 class ResumedTlsIT {
@@ -39,7 +42,8 @@ class ResumedTlsIT {
                 HoldfastClient admin = cluster.connect()) {
             admin.security().createUser(USER, null, List.of("administrator"));
             Client client = Race.win(Duration.ofSeconds(2), time -> {
-                Client created = create(cluster.certificates(), time.plusSeconds(1)); // certificates have whole seconds
+                Client created =
+                        create(cluster, cluster.certificates(), time.plusSeconds(1)); // certificates have whole seconds
                 assertThat(served(cluster, created)).containsExactly(true, true);
                 return created;
             });
@@ -51,12 +55,36 @@ class ResumedTlsIT {
         }
     }
 
-    private static Client create(Path authority, Duration life) throws Exception {
+    @Test
+    void shouldRefuseAClientWhoseAuthorityWasRemovedSinceItsLastConnection(@TempDir Path other) throws Exception {
+        try (EmbeddedCluster cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.NATS));
+                HoldfastClient admin = cluster.connect()) {
+            admin.security().createUser(USER, null, List.of("administrator"));
+
+            Client client = create(cluster, other, Duration.ofDays(1));
+            Path trusted = CertificateFiles.find(
+                            cluster.certificates(),
+                            HostAndPort.fromString(cluster.address(1)).getHost())
+                    .authority();
+            String own = Files.readString(trusted);
+            Files.writeString(trusted, own + Files.readString(other.resolve("ca.crt")));
+            RunningCluster.await(
+                    "the second authority",
+                    PATIENCE,
+                    () -> !served(cluster, client).contains(false));
+            Files.writeString(trusted, own);
+            RunningCluster.await(
+                    "the refusal", PATIENCE, () -> !served(cluster, client).contains(true));
+            cluster.passed();
+        }
+    }
+
+    private static Client create(EmbeddedCluster cluster, Path authority, Duration life) throws Exception {
         Path folder = CertificateAuthority.open(authority).createClient(USER, life);
         Identity identity = Identity.read(folder.resolve("client.crt"), folder.resolve("client.key"));
         SslContextBuilder tls = SslContextBuilder.forClient()
                 .keyManager(identity.key(), identity.chain())
-                .trustManager(folder.resolve("ca.crt").toFile());
+                .trustManager(cluster.certificates().resolve("ca.crt").toFile());
         return new Client(
                 (JdkSslContext) GrpcSslContexts.configure(tls, SslProvider.JDK).build(),
                 identity.certificate().getNotAfter().toInstant());

@@ -3,13 +3,19 @@ package io.holdfast.node.gateway;
 import io.holdfast.node.tls.ResumedSessions;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 
-/** Closes a connection that has resumed the TLS session of an expired certificate. On the event loop. */
+/** Closes a connection that has resumed the TLS session of a certificate that is no longer valid. On the event loop. */
 final class ExpiryCheck extends ChannelInboundHandlerAdapter {
+    private final SslContext port;
     private boolean hasRefused;
+
+    ExpiryCheck(SslContext port) {
+        this.port = port;
+    }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
@@ -21,9 +27,10 @@ final class ExpiryCheck extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static boolean hasExpired(ChannelHandlerContext context) {
+    private boolean hasExpired(ChannelHandlerContext context) {
         SslHandler tls = context.pipeline().get(SslHandler.class);
-        return tls != null && ResumedSessions.hasExpiredCertificate(tls.engine().getSession());
+        return tls != null
+                && ResumedSessions.hasInvalidCertificate(port, tls.engine().getSession());
     }
 
     /** A request can arrive together with the end of the handshake. */

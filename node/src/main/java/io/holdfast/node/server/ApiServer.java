@@ -19,6 +19,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.SslContext;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -69,11 +70,12 @@ public final class ApiServer implements ApiRegistry, Closeable {
         setReady(false);
         GrpcPort opened = null;
         try {
+            SslContext forClients = tls == null ? null : tls.forClients();
             opened = new GrpcPort(
                     config,
                     config.apiPort(),
                     Setting.LISTEN_API_PORT,
-                    tls == null ? null : tls.forClients(),
+                    forClients,
                     config.security().acceptsPlaintext(),
                     boss,
                     workers,
@@ -81,7 +83,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     List.of(
                             clientCalls.authenticated(health.getHealthService()),
                             clientCalls.authenticated(ProtoReflectionServiceV1.newInstance())),
-                    new ConnectionFilter(connections, responses),
+                    new ConnectionFilter(connections, forClients, responses),
                     memory);
             nodes = new GrpcPort(
                     config,

@@ -11,13 +11,14 @@ import io.holdfast.node.response.Recipient;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.tls.ResumedSessions;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Tells {@link UserConnections} when gRPC clients connect and disconnect, and disregards expired certificates. */
+/** Tells {@link UserConnections} when gRPC clients connect and disconnect, and disregards invalid certificates. */
 final class ConnectionFilter extends ServerTransportFilter {
     private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("connection");
     private static final Attributes.Key<Recipient> RECIPIENT = Attributes.Key.create("recipient");
@@ -25,6 +26,7 @@ final class ConnectionFilter extends ServerTransportFilter {
     private static final Attributes.Key<Account> ACCOUNT = Attributes.Key.create("account");
 
     private final UserConnections connections;
+    private final @Nullable SslContext port;
     private final ResponseBudget responses;
     /** gRPC shows only the addresses of a connection. */
     private final Map<Addresses, Account> accounts = new ConcurrentHashMap<>();
@@ -32,7 +34,8 @@ final class ConnectionFilter extends ServerTransportFilter {
     private record Addresses(
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
-    ConnectionFilter(UserConnections connections, ResponseBudget responses) {
+    ConnectionFilter(UserConnections connections, @Nullable SslContext port, ResponseBudget responses) {
+        this.port = port;
         this.responses = responses;
         this.connections = connections;
     }
@@ -75,7 +78,7 @@ final class ConnectionFilter extends ServerTransportFilter {
             ready.set(ACCOUNT, account);
         }
         SSLSession tls = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        if (tls != null && ResumedSessions.hasExpiredCertificate(tls)) {
+        if (tls != null && port != null && ResumedSessions.hasInvalidCertificate(port, tls)) {
             ready.discard(Grpc.TRANSPORT_ATTR_SSL_SESSION); // its calls are anonymous
         }
         return ready.build();

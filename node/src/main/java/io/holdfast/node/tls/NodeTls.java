@@ -122,7 +122,9 @@ public final class NodeTls implements Closeable {
 
     /** For the port of clients, who may have a certificate. */
     public SslContext forClients() throws IOException {
-        return grpc(SslContextBuilder.forServer(keys).trustManager(clientTrust).clientAuth(ClientAuth.OPTIONAL));
+        return ResumedSessions.checkedAgainst(
+                this::certificates,
+                grpc(SslContextBuilder.forServer(keys).trustManager(clientTrust).clientAuth(ClientAuth.OPTIONAL)));
     }
 
     /** For the port of nodes. */
@@ -162,12 +164,13 @@ public final class NodeTls implements Closeable {
 
     /** For clients that speak another protocol than gRPC, who may have a certificate. */
     public SslContext forGateways() throws IOException {
-        return SslContextBuilder.forServer(keys)
+        SslContext port = SslContextBuilder.forServer(keys)
                 .trustManager(clientTrust)
                 .clientAuth(ClientAuth.OPTIONAL)
                 .sslProvider(SslProvider.JDK)
                 .protocols(PROTOCOLS)
                 .build();
+        return ResumedSessions.checkedAgainst(this::certificates, port);
     }
 
     /** Signatures that all nodes of the cluster recognize. */
@@ -191,6 +194,8 @@ public final class NodeTls implements Closeable {
         public void verifyPeerCertificate(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
             verify(chain);
+            // Nodes resume no sessions. This does not work for clients with TLS 1.2, whom Java has promised a ticket.
+            engine.getHandshakeSession().invalidate();
         }
 
         private void verify(X509Certificate[] chain) throws CertificateException {
