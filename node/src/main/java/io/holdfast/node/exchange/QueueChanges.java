@@ -119,7 +119,7 @@ final class QueueChanges {
         String deadLetters = QueueSettings.of(queue).deadLetterExchange();
         boolean needsOwner = QueueOwners.isPrivate(queue)
                 || (deadLetters != null && ExchangeAccess.isOfSubjects(queue.getNamespace(), deadLetters));
-        return namesOwner || needsOwner
+        return namesOwner || (needsOwner && node.state().image().supports(FeatureLevel.THIRD))
                 ? QueueOwners.withOwner(queue, context.principal().name())
                 : queue;
     }
