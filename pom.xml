@@ -21,7 +21,7 @@
     <module>bench</module>
     <module>cli</module>
     <module>chaos-tests/s3-server</module>
-    <module>chaos-tests/kafka-suites</module>
+    <module>chaos-tests/compat/kafka/suite</module>
     <module>chaos-tests</module>
     <module>deploy</module>
   </modules>

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The programs of {@code amqp-programs}, with Spring AMQP and RabbitMQ's JMS client. The expected results are those of RabbitMQ: {@code
- * -Dholdfast.rabbitmq=amqp://127.0.0.1:5672} runs the programs there.
+ * The programs of {@code compat/amqp/programs}, with Spring AMQP and RabbitMQ's JMS client. The expected results are those of RabbitMQ:
+ * {@code -Dholdfast.rabbitmq=amqp://127.0.0.1:5672} runs the programs there.
  */
 @Tag("slow")
 class AmqpProgramsIT {
-    private static final Path BUILT = Path.of("amqp-programs", "target").toAbsolutePath();
+    private static final Path BUILT = Path.of("compat/amqp/programs", "target").toAbsolutePath();
 
     private static EmbeddedCluster cluster;
     private static String url = System.getProperty("holdfast.rabbitmq");
@@ -30,7 +30,7 @@ class AmqpProgramsIT {
 
     @BeforeAll
     static void start() throws IOException {
-        assumeTrue(Files.isDirectory(BUILT), "run ./mvnw -f chaos-tests/amqp-programs/pom.xml package first");
+        assumeTrue(Files.isDirectory(BUILT), "run ./mvnw -f chaos-tests/compat/amqp/programs/pom.xml package first");
         if (url == null) {
             cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP));
             url = "amqp://" + cluster.amqpAddress(2);

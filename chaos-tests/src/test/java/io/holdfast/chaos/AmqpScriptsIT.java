@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Celery, pika and amqplib with their default settings. Each program in {@code amqp-clients} runs on RabbitMQ first, which shows that it
- * expects the right things, and then on two of three nodes. {@code -Dholdfast.python=} names another Python, with other versions.
+ * Celery, pika and amqplib with their default settings. Each program in {@code compat/amqp/clients} runs on RabbitMQ first, which shows
+ * that it expects the right things, and then on two of three nodes. {@code -Dholdfast.python=} names another Python, with other versions.
  */
 @Tag("slow")
 class AmqpScriptsIT {
-    private static final Path PROGRAMS = Path.of("amqp-clients").toAbsolutePath();
+    private static final Path PROGRAMS = Path.of("compat/amqp/clients").toAbsolutePath();
     private static final String PYTHON = System.getProperty("holdfast.python", "/usr/bin/python3");
 
     @TempDir
@@ -36,7 +36,7 @@ class AmqpScriptsIT {
 
     @Test
     void shouldServeAmqplib() throws Exception {
-        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/amqp-clients");
+        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/compat/amqp/clients");
 
         runOnBoth(List.of("node", PROGRAMS.resolve("amqplib.mjs").toString()));
     }

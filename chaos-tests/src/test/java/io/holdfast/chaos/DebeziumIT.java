@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Debezium's embedded engine, in a process of its own, copies the changes of a PostgreSQL database. Its offsets are in a topic. */
 @Tag("slow")
 class DebeziumIT extends KafkaCluster {
-    private static final Path LIBRARIES = Path.of("debezium", "target", "lib");
+    private static final Path LIBRARIES = Path.of("compat/kafka/debezium", "target", "lib");
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final String TOPIC = "shop.public.orders";
 
@@ -45,7 +45,8 @@ class DebeziumIT extends KafkaCluster {
     void shouldCopyChangesAndContinueAfterARestart(@TempDir Path data) throws Exception {
         Optional<Path> programs = Postgres.programs();
         assumeTrue(programs.isPresent(), "install PostgreSQL: its initdb and psql were not found");
-        assumeTrue(Files.isDirectory(LIBRARIES), "run ./mvnw -f chaos-tests/debezium/pom.xml package first");
+        assumeTrue(
+                Files.isDirectory(LIBRARIES), "run ./mvnw -f chaos-tests/compat/kafka/debezium/pom.xml package first");
         try (Postgres database = Postgres.start(programs.get(), data);
                 KafkaConsumer<String, String> consumer =
                         consumer(Map.of("auto.offset.reset", "earliest", "allow.auto.create.topics", "false"))) {
@@ -86,7 +87,7 @@ class DebeziumIT extends KafkaCluster {
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         LIBRARIES + "/*",
-                        "debezium/CopyChanges.java",
+                        "compat/kafka/debezium/CopyChanges.java",
                         cluster.kafkaAddresses(),
                         Integer.toString(database.port()))
                 .redirectErrorStream(true)

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The clients for Go produce a burst of 100 MB with their default settings, and read it in a group. The programs are in {@code
- * kafka-clients/go}. The test builds them with {@code go}, unless the property {@code holdfast.go-clients} names a folder that has them.
+ * compat/kafka/clients/go}. The test builds them with {@code go}, unless the property {@code holdfast.go-clients} names a folder that has
+ * them.
  */
 @Tag("slow")
 class KafkaGoClientsIT extends KafkaCluster {
@@ -37,7 +38,7 @@ class KafkaGoClientsIT extends KafkaCluster {
 
     /** Builds with a copy of go.mod, to which Go adds the indirect dependencies. */
     private static Path build() throws IOException, InterruptedException {
-        Path source = Path.of("kafka-clients", "go").toAbsolutePath();
+        Path source = Path.of("compat/kafka/clients", "go").toAbsolutePath();
         Path module = Files.copy(source.resolve("go.mod"), folder.resolve("go.mod"));
         String failure;
         try {

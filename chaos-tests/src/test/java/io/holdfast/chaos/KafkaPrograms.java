@@ -4,9 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The scripts of a Kafka distribution, made from the jars that the module kafka-suites has collected. */
+/** The scripts of a Kafka distribution, made from the jars that the module compat/kafka/suite has collected. */
 final class KafkaPrograms {
-    private static final Path JARS = Path.of("kafka-suites", "target", "lib").toAbsolutePath();
+    private static final Path JARS =
+            Path.of("compat/kafka/suite", "target", "lib").toAbsolutePath();
     private static final String TOOLS = "org.apache.kafka.tools.";
     private static final Map<String, String> MAIN_CLASSES = Map.ofEntries(
             Map.entry("kafka-acls.sh", TOOLS + "AclCommand"),

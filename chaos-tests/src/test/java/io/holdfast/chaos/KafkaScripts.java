@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Runs the scripts in {@code kafka-clients}. A test is skipped if its clients are not installed.
+ * Runs the scripts in {@code compat/kafka/clients}. A test is skipped if its clients are not installed.
  *
  * @param folder for their output
  */
 record KafkaScripts(RunningCluster cluster, Path folder) {
-    private static final Path SCRIPTS = Path.of("kafka-clients").toAbsolutePath();
+    private static final Path SCRIPTS = Path.of("compat/kafka/clients").toAbsolutePath();
 
     /** The exit code of a program and what it prints. The code is -1 if the program is not installed. */
     private record Result(int code, String output) {}
@@ -24,7 +24,7 @@ record KafkaScripts(RunningCluster cluster, Path folder) {
     void runNodeJs(String script) throws IOException, InterruptedException {
         assumeTrue(
                 Files.exists(SCRIPTS.resolve("node_modules")) && run("node", "--version").code == 0,
-                "needs node, and npm ci in chaos-tests/kafka-clients");
+                "needs node, and npm ci in chaos-tests/compat/kafka/clients");
         runScript("node", script);
     }
 

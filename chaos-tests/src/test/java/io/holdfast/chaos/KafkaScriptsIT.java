@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients for Python and Node.js that share no code with Kafka or librdkafka. The scripts are in {@code kafka-clients}. Clients that are not
- * installed are left out.
+ * Clients for Python and Node.js that share no code with Kafka or librdkafka. The scripts are in {@code compat/kafka/clients}. Clients that
+ * are not installed are left out.
  */
 class KafkaScriptsIT extends KafkaCluster {
     @TempDir

@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A sample of the tests that Kafka publishes for its clients and for Connect. kafka-suites.sh runs all of them. */
+/** A sample of the tests that Kafka publishes for its clients and for Connect. compat/kafka/suite.sh runs all of them. */
 class KafkaSuitesIT {
-    /** Beginnings of names in kafka-suites.txt. These tests have time limits that a busy machine meets. */
+    /** Beginnings of names in compat/kafka/suite.txt. These tests have time limits that a busy machine meets. */
     private static final List<String> SAMPLE = List.of(
             "clients.consumer.PlaintextConsumerAssignTest#",
             "clients.consumer.ShareConsumerTest#testExplicitAcknowledgeRelease",
             "clients.producer.ProducerCompressionTest#",
             "connect.integration.ExampleConnectIntegrationTest#testSinkConnector");
 
-    private static final Path BUILT = Path.of("kafka-suites", "target");
+    private static final Path BUILT = Path.of("compat/kafka/suite", "target");
     private static final long MINUTES_MAX = 9;
 
     @TempDir
@@ -29,7 +29,7 @@ class KafkaSuitesIT {
 
     @Test
     void shouldPassTestsOfKafka() throws Exception {
-        List<String> tests = Files.readAllLines(Path.of("kafka-suites.txt")).stream()
+        List<String> tests = Files.readAllLines(Path.of("compat/kafka/suite.txt")).stream()
                 .filter(test -> SAMPLE.stream().anyMatch(test::startsWith))
                 .toList();
         assertThat(SAMPLE).allMatch(name -> tests.stream().anyMatch(test -> test.startsWith(name)));

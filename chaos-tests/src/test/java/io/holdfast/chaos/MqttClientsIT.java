@@ -17,12 +17,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Paho, HiveMQ's client, MQTT.js and Mosquitto's programs with their default settings. Each program in {@code mqtt-clients} runs on
+ * Paho, HiveMQ's client, MQTT.js and Mosquitto's programs with their default settings. Each program in {@code compat/mqtt/clients} runs on
  * Mosquitto first, which shows that it expects the right things, and then on three nodes.
  */
 @Tag("slow")
 class MqttClientsIT {
-    private static final Path PROGRAMS = Path.of("mqtt-clients").toAbsolutePath();
+    private static final Path PROGRAMS = Path.of("compat/mqtt/clients").toAbsolutePath();
     /** Not on the PATH of most users. */
     private static final String MOSQUITTO_OF_DEBIAN = "/usr/sbin/mosquitto";
 
@@ -56,7 +56,7 @@ class MqttClientsIT {
 
     @Test
     void shouldServeMqttJs() throws IOException {
-        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/mqtt-clients");
+        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/compat/mqtt/clients");
 
         runOnBoth(List.of("node", PROGRAMS.resolve("mqttjs.mjs").toString()));
     }

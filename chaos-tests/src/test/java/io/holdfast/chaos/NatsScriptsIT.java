@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * NATS's clients for Node.js and Go. The programs in {@code nats-clients} check headers, queue groups, drain, requests, the absence of
- * JetStream, and the move to another node. Each runs on nats-server first, which shows that it expects the right things.
+ * NATS's clients for Node.js and Go. The programs in {@code compat/nats/clients} check headers, queue groups, drain, requests, the absence
+ * of JetStream, and the move to another node. Each runs on nats-server first, which shows that it expects the right things.
  */
 class NatsScriptsIT {
-    private static final Path PROGRAMS = Path.of("nats-clients").toAbsolutePath();
+    private static final Path PROGRAMS = Path.of("compat/nats/clients").toAbsolutePath();
     private static final Path GO_PATH = Path.of("/usr/share/gocode");
 
     @TempDir
@@ -24,7 +24,7 @@ class NatsScriptsIT {
 
     @Test
     void shouldServeNodeJs() throws Exception {
-        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/nats-clients");
+        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/compat/nats/clients");
 
         runOnBoth(List.of("node", PROGRAMS.resolve("transport-node.mjs").toString()));
     }

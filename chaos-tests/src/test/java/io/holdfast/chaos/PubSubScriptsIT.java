@@ -15,16 +15,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Google's Pub/Sub client for Node.js. The tests are the scripts in {@code pubsub-clients}. */
+/** Google's Pub/Sub client for Node.js. The tests are the scripts in {@code compat/pubsub/clients}. */
 class PubSubScriptsIT {
-    private static final Path SCRIPTS = Path.of("pubsub-clients").toAbsolutePath();
+    private static final Path SCRIPTS = Path.of("compat/pubsub/clients").toAbsolutePath();
 
     @TempDir
     Path folder;
 
     @BeforeEach
     void needTheClient() {
-        assumeTrue(Files.exists(SCRIPTS.resolve("node_modules")), "needs npm ci in chaos-tests/pubsub-clients");
+        assumeTrue(Files.exists(SCRIPTS.resolve("node_modules")), "needs npm ci in chaos-tests/compat/pubsub/clients");
     }
 
     @Test

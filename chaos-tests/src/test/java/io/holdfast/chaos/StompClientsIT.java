@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Spring's STOMP relay, and stompjs over WebSocket, with their default settings. Each program in {@code stomp-clients} runs on RabbitMQ
- * first, which shows that it expects the right things.
+ * Spring's STOMP relay, and stompjs over WebSocket, with their default settings. Each program in {@code compat/stomp/clients} runs on
+ * RabbitMQ first, which shows that it expects the right things.
  */
 @Tag("slow")
 class StompClientsIT {
-    private static final Path PROGRAMS = Path.of("stomp-clients").toAbsolutePath();
+    private static final Path PROGRAMS = Path.of("compat/stomp/clients").toAbsolutePath();
 
     @TempDir
     Path folder;
@@ -31,7 +31,7 @@ class StompClientsIT {
 
     @Test
     void shouldServeStompJs() throws IOException {
-        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/stomp-clients");
+        assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/compat/stomp/clients");
 
         runOnBoth((tcp, web) -> List.of("node", PROGRAMS.resolve("stompjs.mjs").toString(), web));
     }

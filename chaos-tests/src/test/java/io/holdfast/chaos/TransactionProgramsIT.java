@@ -29,10 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs that rely on Kafka's transactions, each in a process of its own. Those of Streams, Flink and Spring are in {@code exactly-once}. */
+/**
+ * Programs that rely on Kafka's transactions, each in a process of its own. Those of Streams, Flink and Spring are in {@code
+ * compat/kafka/exactly-once}.
+ */
 @Tag("slow")
 class TransactionProgramsIT extends KafkaCluster {
-    private static final Path BUILT = Path.of("exactly-once", "target").toAbsolutePath();
+    private static final Path BUILT =
+            Path.of("compat/kafka/exactly-once", "target").toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final int RECORDS = 20_000;
 
@@ -191,7 +195,8 @@ class TransactionProgramsIT extends KafkaCluster {
 
     /** The line that runs a program with the addresses of the cluster, and these arguments. */
     private String program(String name, String... arguments) throws IOException {
-        assumeTrue(Files.isDirectory(BUILT), "run ./mvnw -f chaos-tests/exactly-once/pom.xml package first");
+        assumeTrue(
+                Files.isDirectory(BUILT), "run ./mvnw -f chaos-tests/compat/kafka/exactly-once/pom.xml package first");
         shell.install(
                 name,
                 "-Xmx512m -cp '" + BUILT.resolve("classes") + File.pathSeparator + BUILT.resolve("lib")

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Fetches the libraries for DebeziumIT: ./mvnw -f chaos-tests/debezium/pom.xml package
+  Fetches the libraries for DebeziumIT: ./mvnw -f chaos-tests/compat/kafka/debezium/pom.xml package
   It is no module and has no parent, so that the build does not download them, and Debezium has its own versions of libraries.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">

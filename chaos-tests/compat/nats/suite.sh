@@ -1,16 +1,16 @@
 #!/bin/sh
 # Runs the tests of jnats, NATS's client for Java, on nodes of Holdfast. Fails if a test fails.
 #
-#   chaos-tests/nats-suite.sh                                    # the tests that nats-suite.txt lists as passing
-#   chaos-tests/nats-suite.sh client.impl.DrainTests             # those of a class
-#   chaos-tests/nats-suite.sh client.EchoTests#testWithNoEcho    # one test, even if the list has a reason for it
-#   NATS_SERVER=/usr/sbin/nats-server chaos-tests/nats-suite.sh  # on NATS's own server, for comparison
+#   chaos-tests/compat/nats/suite.sh                                    # the tests that suite.txt lists as passing
+#   chaos-tests/compat/nats/suite.sh client.impl.DrainTests             # those of a class
+#   chaos-tests/compat/nats/suite.sh client.EchoTests#testWithNoEcho    # one test, even if the list has a reason for it
+#   NATS_SERVER=/usr/sbin/nats-server chaos-tests/compat/nats/suite.sh  # on NATS's own server, for comparison
 #
-# The reasons of failures, and the logs of the nodes, are in chaos-tests/nats-suite/target/suite.log.
+# The reasons of failures, and the logs of the nodes, are in chaos-tests/compat/nats/suite/target/suite.log.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$here")
-suite=$here/nats-suite
+root=$(cd "$here/../../.." && pwd)
+suite=$here/suite
 bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 
 "$root/holdfast" chaos list > /dev/null # builds the jars of the nodes
@@ -25,4 +25,4 @@ find "$suite/src" src -name '*.java' -exec "${bin}javac" -J-XX:TieredStopAtLevel
   -cp "$path" -sourcepath "$root/testing/src/main/java" {} +
 exec "${bin}java" -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dfile.encoding=UTF-8 -Djava.io.tmpdir="$PWD/tmp" \
   -Dlogback.configurationFile=holdfast-logback.xml -Dholdfast.log=WARN \
-  -cp "$path" io.holdfast.natssuite.SuiteRun "$here/nats-suite.txt" "$@" 2> suite.log
+  -cp "$path" io.holdfast.natssuite.SuiteRun "$here/suite.txt" "$@" 2> suite.log

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Runs tests of Apache Kafka on Holdfast: see kafka-suites.sh. It has no parent, because the tests need their own versions of libraries. -->
+<!-- Runs tests of Apache Kafka on Holdfast: see suite.sh. It has no parent, because the tests need their own versions of libraries. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
@@ -51,7 +51,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Only for kafka-suites.sh, because Streams brings 70 MB of RocksDB. -->
+    <!-- Only for suite.sh, because Streams brings 70 MB of RocksDB. -->
     <profile>
       <id>streams</id>
       <dependencies>

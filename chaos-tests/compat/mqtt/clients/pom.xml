@@ -1,14 +1,14 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Builds the program with Spring for StompClientsIT: ./mvnw -f chaos-tests/stomp-clients/pom.xml package
-  It is no module and has no parent, so that the build does not download its libraries, and it has its own version of Netty.
+  Builds the programs with Paho and HiveMQ's client for MqttClientsIT: ./mvnw -f chaos-tests/compat/mqtt/clients/pom.xml package
+  It is no module and has no parent, so that the build does not download their libraries, and they have their own version of Netty.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
-  <artifactId>holdfast-stomp-clients</artifactId>
+  <artifactId>holdfast-mqtt-clients</artifactId>
   <version>1</version>
-  <name>Holdfast stomp-clients</name>
+  <name>Holdfast mqtt-clients</name>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -16,9 +16,9 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.springframework</groupId><artifactId>spring-messaging</artifactId><version>7.0.11</version></dependency>
-    <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>7.0.11</version></dependency>
-    <dependency><groupId>io.projectreactor.netty</groupId><artifactId>reactor-netty-core</artifactId><version>1.3.9</version></dependency>
+    <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.client.mqttv3</artifactId><version>1.2.5</version></dependency>
+    <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><version>1.2.5</version></dependency>
+    <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-mqtt-client</artifactId><version>1.4.2</version></dependency>
   </dependencies>
 
   <build>

@@ -2,18 +2,18 @@
 # Runs the integration tests of amqp091-go, RabbitMQ's client for Go, on three local nodes. Fails if a test fails.
 #
 #   apt-get source golang-github-rabbitmq-amqp091-go    # needs a deb-src line in the sources of apt
-#   chaos-tests/amqp-suite.sh SOURCE                    # the tests that amqp-suite.txt lists as passing
-#   chaos-tests/amqp-suite.sh SOURCE TestIntegrationGetOk
-#   AMQP_URL=amqp://127.0.0.1:5672 chaos-tests/amqp-suite.sh SOURCE    # on a server that runs, such as RabbitMQ
+#   chaos-tests/compat/amqp/suite.sh SOURCE                    # the tests that suite.txt lists as passing
+#   chaos-tests/compat/amqp/suite.sh SOURCE TestIntegrationGetOk
+#   AMQP_URL=amqp://127.0.0.1:5672 chaos-tests/compat/amqp/suite.sh SOURCE    # on a server that runs, such as RabbitMQ
 #
 # Needs Debian's packages golang-go and golang-uber-goleak-dev. The logs of the tests are in the folder holdfast-tests of the source.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$here")
+root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of amqp091-go\'s source}" && pwd)
 shift
 # shellcheck disable=SC2046 # a word for each test
-[ $# -gt 0 ] || set -- $(grep -E '^Test[A-Za-z0-9_]+$' "$here/amqp-suite.txt")
+[ $# -gt 0 ] || set -- $(grep -E '^Test[A-Za-z0-9_]+$' "$here/suite.txt")
 work=$source/holdfast-tests
 
 rm -rf "$work"

@@ -1,24 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Builds the programs of AmqpProgramsIT: ./mvnw -f chaos-tests/amqp-programs/pom.xml package
-  It is no module and has no parent, so that the build does not download their libraries, and they have their own versions of libraries.
+  Builds the program with Spring for StompClientsIT: ./mvnw -f chaos-tests/compat/stomp/clients/pom.xml package
+  It is no module and has no parent, so that the build does not download its libraries, and it has its own version of Netty.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
-  <artifactId>holdfast-amqp-programs</artifactId>
+  <artifactId>holdfast-stomp-clients</artifactId>
   <version>1</version>
-  <name>Holdfast amqp-programs</name>
+  <name>Holdfast stomp-clients</name>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.springframework.amqp</groupId><artifactId>spring-rabbit</artifactId><version>4.0.0</version></dependency>
-    <dependency><groupId>com.rabbitmq.jms</groupId><artifactId>rabbitmq-jms</artifactId><version>3.4.0</version></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-messaging</artifactId><version>7.0.11</version></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>7.0.11</version></dependency>
+    <dependency><groupId>io.projectreactor.netty</groupId><artifactId>reactor-netty-core</artifactId><version>1.3.9</version></dependency>
   </dependencies>
 
   <build>

@@ -2,19 +2,19 @@
 # Runs Mosquitto's tests of a broker on a local cluster. They send packets, and compare the bytes of each answer. Fails if a test fails.
 #
 #   apt-get source mosquitto                   # version 2.0.11; needs a deb-src line in the sources of apt
-#   chaos-tests/mqtt-suite.sh SOURCE           # the tests that mqtt-suite.txt lists as passing, on the first of three nodes
-#   NODES=1 chaos-tests/mqtt-suite.sh SOURCE 02-subpub-qos2 07-will-takeover
-#   MQTT_PORT=1883 chaos-tests/mqtt-suite.sh SOURCE    # on an empty server on this machine, such as Mosquitto
+#   chaos-tests/compat/mqtt/suite.sh SOURCE           # the tests that suite.txt lists as passing, on the first of three nodes
+#   NODES=1 chaos-tests/compat/mqtt/suite.sh SOURCE 02-subpub-qos2 07-will-takeover
+#   MQTT_PORT=1883 chaos-tests/compat/mqtt/suite.sh SOURCE    # on an empty server on this machine, such as Mosquitto
 #
 # Needs Python 3. Some tests measure seconds, so use an idle machine. mqtt_suite.py says how the tests are adapted. Their logs are in the
 # folder holdfast-tests of the source.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$here")
+root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of Mosquitto\'s source}" && pwd)
 shift
 # shellcheck disable=SC2046 # a word for each test
-[ $# -gt 0 ] || set -- $(grep -E '^[0-9][a-z0-9-]+$' "$here/mqtt-suite.txt")
+[ $# -gt 0 ] || set -- $(grep -E '^[0-9][a-z0-9-]+$' "$here/suite.txt")
 work=$source/holdfast-tests
 
 rm -rf "$work"

@@ -1,4 +1,4 @@
-"""Adapts Mosquitto's module mosq_test to a server that runs already, at MQTT_PORT. See mqtt-suite.sh.
+"""Adapts Mosquitto's module mosq_test to a server that runs already, at MQTT_PORT. See suite.sh.
 
 - A test starts an empty broker and stops it. Here, the stop removes the sessions and retained messages that the test has made.
 - The tests expect Mosquitto's limits in each CONNACK of version 5. Here, they expect those of this server.

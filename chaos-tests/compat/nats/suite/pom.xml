@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Fetches the tests of jnats, which are sources, and their libraries. nats-suite.sh compiles them with the jars of Holdfast. -->
+<!-- Fetches the tests of jnats, which are sources, and their libraries. suite.sh compiles them with the jars of Holdfast. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>

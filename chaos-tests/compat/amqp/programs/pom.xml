@@ -1,24 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Builds the programs with Paho and HiveMQ's client for MqttClientsIT: ./mvnw -f chaos-tests/mqtt-clients/pom.xml package
-  It is no module and has no parent, so that the build does not download their libraries, and they have their own version of Netty.
+  Builds the programs of AmqpProgramsIT: ./mvnw -f chaos-tests/compat/amqp/programs/pom.xml package
+  It is no module and has no parent, so that the build does not download their libraries, and they have their own versions of libraries.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
-  <artifactId>holdfast-mqtt-clients</artifactId>
+  <artifactId>holdfast-amqp-programs</artifactId>
   <version>1</version>
-  <name>Holdfast mqtt-clients</name>
+  <name>Holdfast amqp-programs</name>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.client.mqttv3</artifactId><version>1.2.5</version></dependency>
-    <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><version>1.2.5</version></dependency>
-    <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-mqtt-client</artifactId><version>1.4.2</version></dependency>
+    <dependency><groupId>org.springframework.amqp</groupId><artifactId>spring-rabbit</artifactId><version>4.0.0</version></dependency>
+    <dependency><groupId>com.rabbitmq.jms</groupId><artifactId>rabbitmq-jms</artifactId><version>3.4.0</version></dependency>
   </dependencies>
 
   <build>

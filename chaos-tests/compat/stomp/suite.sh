@@ -2,18 +2,18 @@
 # Runs the tests of ruby-stomp, the STOMP client for Ruby, on a new local node for each version of the protocol. Fails if a test fails.
 #
 #   apt-get install ruby ruby-test-unit; apt-get source ruby-stomp    # needs a deb-src line in the sources of apt
-#   chaos-tests/stomp-suite.sh SOURCE                                 # the tests that stomp-suite.txt lists as passing
-#   VERSIONS=1.2 chaos-tests/stomp-suite.sh SOURCE client#test_noack
-#   VERSIONS=1.2 STOMP_PORT=61613 STOMP_DOTQUEUE=1 chaos-tests/stomp-suite.sh SOURCE    # on an empty RabbitMQ on this machine
+#   chaos-tests/compat/stomp/suite.sh SOURCE                                 # the tests that suite.txt lists as passing
+#   VERSIONS=1.2 chaos-tests/compat/stomp/suite.sh SOURCE client#test_noack
+#   VERSIONS=1.2 STOMP_PORT=61613 STOMP_DOTQUEUE=1 chaos-tests/compat/stomp/suite.sh SOURCE    # on an empty RabbitMQ on this machine
 #
 # Some tests allow 1 s for a new queue, so use an idle machine. The logs are in the folder holdfast-tests of the source.
 set -euf
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$here")
+root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of ruby-stomp\'s source}" && pwd)
 shift
 # shellcheck disable=SC2046 # a word for each test
-[ $# -gt 0 ] || set -- $(grep -E '^[a-z0-9]+#[A-Za-z0-9_?]+$' "$here/stomp-suite.txt")
+[ $# -gt 0 ] || set -- $(grep -E '^[a-z0-9]+#[A-Za-z0-9_?]+$' "$here/suite.txt")
 work=$source/holdfast-tests
 given=${STOMP_PORT:-}
 

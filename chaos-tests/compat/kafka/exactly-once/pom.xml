@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Builds the programs of TransactionProgramsIT: ./mvnw -f chaos-tests/exactly-once/pom.xml package
+  Builds the programs of TransactionProgramsIT: ./mvnw -f chaos-tests/compat/kafka/exactly-once/pom.xml package
   It is no module and has no parent, so that the build does not download their libraries, and they have their own versions of libraries.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">

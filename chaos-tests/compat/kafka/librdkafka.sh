@@ -2,14 +2,14 @@
 # Runs the tests of librdkafka, Kafka's client for C, on three local nodes. Fails if a test of librdkafka.txt fails.
 #
 #   apt-get source librdkafka                         # needs a deb-src line in the sources of apt
-#   chaos-tests/librdkafka.sh librdkafka-2.0.2        # all tests of the list, about 10 minutes
-#   chaos-tests/librdkafka.sh librdkafka-2.0.2 0012_produce_consume 0030_offset_commit
+#   chaos-tests/compat/kafka/librdkafka.sh librdkafka-2.0.2        # all tests of the list, about 10 minutes
+#   chaos-tests/compat/kafka/librdkafka.sh librdkafka-2.0.2 0012_produce_consume 0030_offset_commit
 #
 # Needs a C and a C++ compiler, make, and the headers of OpenSSL and zlib. The first run builds the tests, which takes minutes.
 # The logs of the tests are in the folder holdfast-tests of the source.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$here")
+root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of librdkafka\'s source}" && pwd)
 shift
 [ $# -gt 0 ] || set -- $(sed 's/#.*//' "$here/librdkafka.txt")
