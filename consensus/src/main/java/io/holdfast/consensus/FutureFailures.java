@@ -1,8 +1,10 @@
 package io.holdfast.consensus;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
-/** Finds the cause of a failed future. */
+/** Finds the cause of a failed future, and turns an exception into one. */
 public final class FutureFailures {
     private FutureFailures() {}
 
@@ -13,5 +15,14 @@ public final class FutureFailures {
             cause = cause.getCause();
         }
         return cause;
+    }
+
+    /** The future of a call. If the call throws, the future fails with that exception. */
+    public static <T> CompletableFuture<T> caught(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 }
