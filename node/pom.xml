@@ -84,7 +84,7 @@
           <configuration><target>
             <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
                 fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.node.gateway.nats.NatsParserFuzzer"/>
+              <arg value="--target_class=io.holdfast.protocols.nats.NatsParserFuzzer"/>
               <arg value="--instrumentation_includes=io.holdfast.**"/>
               <!-- The hooks for Unsafe fail inside Netty. -->
               <arg value="--custom_hook_includes=io.holdfast.**"/>
@@ -93,14 +93,14 @@
             </java>
             <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
                 fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.node.gateway.amqp.AmqpParserFuzzer"/>
+              <arg value="--target_class=io.holdfast.protocols.rabbitmq.amqp.AmqpParserFuzzer"/>
               <arg value="--instrumentation_includes=io.holdfast.**"/>
               <arg value="--custom_hook_includes=io.holdfast.**"/>
               <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
             </java>
             <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
                 fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.node.gateway.stomp.FrameParserFuzzer"/>
+              <arg value="--target_class=io.holdfast.protocols.rabbitmq.stomp.FrameParserFuzzer"/>
               <arg value="--instrumentation_includes=io.holdfast.**"/>
               <arg value="--custom_hook_includes=io.holdfast.**"/>
               <arg value="-dict=${project.build.testOutputDirectory}/stomp-fuzz.dict"/>
@@ -108,7 +108,7 @@
             </java>
             <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
                 fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.node.gateway.mqtt.CodecFuzzer"/>
+              <arg value="--target_class=io.holdfast.protocols.mqtt.wire.CodecFuzzer"/>
               <arg value="--instrumentation_includes=io.holdfast.**:io.netty.handler.codec.mqtt.**"/>
               <arg value="--custom_hook_includes=io.holdfast.**"/>
               <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>

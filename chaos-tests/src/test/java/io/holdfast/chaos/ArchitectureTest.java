@@ -15,8 +15,8 @@ import com.tngtech.archunit.library.GeneralCodingRules;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.router.TopicSender;
-import io.holdfast.node.router.TransactionSender;
+import io.holdfast.node.subject.router.TopicSender;
+import io.holdfast.node.subject.router.TransactionSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,24 +39,24 @@ class ArchitectureTest {
             "io.holdfast.record.text",
             "io.holdfast.subject",
             "io.holdfast.node.gateway",
-            "io.holdfast.node.broker",
+            "io.holdfast.protocols.rabbitmq.channel",
             "io.holdfast.node.message",
-            "io.holdfast.node.router",
-            "io.holdfast.node.session",
-            "io.holdfast.node.session.client",
+            "io.holdfast.node.subject.router",
+            "io.holdfast.protocols.mqtt.session",
+            "io.holdfast.protocols.mqtt.session.client",
             "io.holdfast.node.config",
             "io.holdfast.consensus.FutureFailures",
             "io.holdfast.consensus.Refusal",
             "io.holdfast.consensus.Timer",
             "io.holdfast.consensus.WakeUps",
             "io.holdfast.consensus.metadata.FeatureLevel",
-            "io.holdfast.node.live.Backlog",
-            "io.holdfast.node.live.LiveMessage",
-            "io.holdfast.node.live.LiveReceiver",
+            "io.holdfast.node.subject.live.Backlog",
+            "io.holdfast.node.subject.live.LiveMessage",
+            "io.holdfast.node.subject.live.LiveReceiver",
             "io.holdfast.node.log.BatchWriter",
             "io.holdfast.node.log.RecordConversion",
             "io.holdfast.node.peer.GrpcFutures",
-            "io.holdfast.node.pubsub.Follower",
+            "io.holdfast.node.log.follow.Follower",
             "io.holdfast.node.request.ApiService",
             "io.holdfast.node.request.Bounds",
             "io.holdfast.node.request.Caller",

@@ -1,10 +1,10 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.live.Backlog;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;

@@ -2,15 +2,23 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.internal.v1.NodeRow;
-import io.holdfast.node.broker.BrokerSession;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.log.BatchWriter;
 import io.holdfast.node.request.LargeWork;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.router.Router;
-import io.holdfast.node.session.Sessions;
+import io.holdfast.node.subject.router.Router;
+import io.holdfast.protocols.kafka.GatewayGroups;
+import io.holdfast.protocols.kafka.GatewayOffsets;
+import io.holdfast.protocols.kafka.GatewayQueues;
+import io.holdfast.protocols.kafka.GatewaySettings;
+import io.holdfast.protocols.kafka.GatewayUsers;
+import io.holdfast.protocols.kafka.LedPartitions;
+import io.holdfast.protocols.kafka.MemberMemory;
+import io.holdfast.protocols.mqtt.session.Sessions;
+import io.holdfast.protocols.pubsub.project.GatewayProjects;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 

@@ -4,9 +4,9 @@ import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import io.holdfast.node.live.Backlog;
-import io.holdfast.node.live.EventLoops;
-import io.holdfast.node.live.FanoutMemory;
+import io.holdfast.node.subject.live.Backlog;
+import io.holdfast.node.subject.live.EventLoops;
+import io.holdfast.node.subject.live.FanoutMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

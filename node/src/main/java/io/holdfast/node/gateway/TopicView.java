@@ -4,8 +4,8 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.LeaderEpochs;
+import io.holdfast.node.log.follow.Follower;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.pubsub.Follower;
 import io.holdfast.v1.TopicConfig;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,7 +19,7 @@ public final class TopicView {
     private final TopicRow row;
     private final ClusterState state;
 
-    TopicView(TopicRow row, ClusterState state) {
+    public TopicView(TopicRow row, ClusterState state) {
         this.row = row;
         this.state = state;
     }

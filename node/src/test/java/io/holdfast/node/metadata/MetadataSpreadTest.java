@@ -9,7 +9,7 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RegisterNodeCommand;
-import io.holdfast.node.router.SteppedTime;
+import io.holdfast.node.subject.router.SteppedTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

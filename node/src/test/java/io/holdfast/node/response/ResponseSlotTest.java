@@ -3,7 +3,7 @@ package io.holdfast.node.response;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.router.SteppedTime;
+import io.holdfast.node.subject.router.SteppedTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

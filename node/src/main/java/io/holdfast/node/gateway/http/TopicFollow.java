@@ -6,7 +6,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
-import io.holdfast.node.pubsub.Follower;
+import io.holdfast.node.log.follow.Follower;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.LogServiceGrpc;

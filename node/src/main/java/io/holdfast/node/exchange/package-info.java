@@ -1,5 +1,0 @@
-/** Namespaces, exchanges, bindings and the declarations of queues: how they are found, changed and ended. */
-@NullMarked
-package io.holdfast.node.exchange;
-
-import org.jspecify.annotations.NullMarked;

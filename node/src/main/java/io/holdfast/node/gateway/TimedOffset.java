@@ -1,7 +1,0 @@
-package io.holdfast.node.gateway;
-
-/** A record and its time in ms. */
-public record TimedOffset(long offset, long timeMs) {
-    /** There is no such record. */
-    public static final TimedOffset NONE = new TimedOffset(-1, -1);
-}

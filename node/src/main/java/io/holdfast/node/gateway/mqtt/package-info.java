@@ -1,5 +1,0 @@
-/** Translates MQTT 3.1, 3.1.1 and 5 into the calls of a session. */
-@NullMarked
-package io.holdfast.node.gateway.mqtt;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The calls of Pub/Sub that show and change topics, subscriptions and snapshots. */
-@NullMarked
-package io.holdfast.node.gateway.pubsub.admin;
-
-import org.jspecify.annotations.NullMarked;

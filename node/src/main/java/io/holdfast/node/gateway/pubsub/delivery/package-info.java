@@ -1,5 +1,0 @@
-/** The calls of Pub/Sub that publish, deliver and acknowledge messages. */
-@NullMarked
-package io.holdfast.node.gateway.pubsub.delivery;
-
-import org.jspecify.annotations.NullMarked;

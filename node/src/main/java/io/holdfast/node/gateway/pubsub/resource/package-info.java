@@ -1,5 +1,0 @@
-/** What all calls of Pub/Sub share: names, lookups and errors. */
-@NullMarked
-package io.holdfast.node.gateway.pubsub.resource;
-
-import org.jspecify.annotations.NullMarked;

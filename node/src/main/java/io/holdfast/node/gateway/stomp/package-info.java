@@ -1,5 +1,0 @@
-/** STOMP 1.0 to 1.2, with the destinations and headers of RabbitMQ. See docs/stomp.md. */
-@NullMarked
-package io.holdfast.node.gateway.stomp;
-
-import org.jspecify.annotations.NullMarked;

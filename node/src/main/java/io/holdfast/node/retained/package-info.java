@@ -1,5 +1,0 @@
-/** Retained messages: one message for each subject, which new subscribers get first. */
-@NullMarked
-package io.holdfast.node.retained;
-
-import org.jspecify.annotations.NullMarked;

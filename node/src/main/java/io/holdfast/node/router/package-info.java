@@ -1,5 +1,0 @@
-/** Takes each message to the home of its subject and to its live subscribers, for all protocols. */
-@NullMarked
-package io.holdfast.node.router;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What a connection does with a session that can outlive it, for all protocols. */
-@NullMarked
-package io.holdfast.node.session;
-
-import org.jspecify.annotations.NullMarked;

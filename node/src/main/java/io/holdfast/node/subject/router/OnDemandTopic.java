@@ -1,0 +1,61 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.SharedCall;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.internal.v1.CreateTopicCommand;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.placement.TopicPlan;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.v1.TopicConfig;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A topic of one partition that its first use creates, from feature level 2 on. Any thread; no method blocks. */
+public final class OnDemandTopic {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeContext node;
+    private final String name;
+    private final TopicConfig config;
+    private final SharedCall<TopicRow> creations = new SharedCall<>(() -> GrpcFutures.outsideRequest(this::create));
+    private volatile long ensuredId;
+
+    public OnDemandTopic(NodeContext node, String name, TopicConfig config) {
+        this.node = node;
+        this.name = name;
+        this.config = config;
+    }
+
+    /** Null if this node does not know the topic. */
+    public @Nullable TopicRow find() {
+        return node.state().image().topic(name);
+    }
+
+    /** Completes when the topic exists, and no node routes messages without knowing it. */
+    public CompletableFuture<TopicRow> ensure() {
+        TopicRow known = find();
+        return known == null || known.getTopicId() != ensuredId
+                ? creations.ask()
+                : CompletableFuture.completedFuture(known);
+    }
+
+    private CompletableFuture<TopicRow> create() {
+        return node.metadata()
+                .getOrCreateTopic(name, this::plan, TIMEOUT)
+                .thenCompose(topic -> node.metadata().current(TIMEOUT).thenApply(image -> {
+                    node.state().publish(image);
+                    ensuredId = topic.getTopicId();
+                    return node.state().topic(name);
+                }));
+    }
+
+    private CreateTopicCommand plan(MetadataImage image) {
+        FeatureLevel.require(image, FeatureLevel.SECOND, "the topic " + name);
+        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, 1, 0, 1).toBuilder()
+                .setConfig(config)
+                .build();
+    }
+}

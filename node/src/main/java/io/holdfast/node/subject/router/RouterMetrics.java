@@ -1,0 +1,22 @@
+package io.holdfast.node.subject.router;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+
+/** What the router of a node counts. */
+final class RouterMetrics {
+    final Counter stored;
+    /** Messages that were accepted, but that their home has refused or not confirmed. */
+    final Counter notStored;
+
+    final Counter fed;
+    /** Offsets that the feed has passed without reading them. */
+    final Counter skipped;
+
+    RouterMetrics(MetricRegistry registry) {
+        stored = registry.counter("holdfast.router.stored");
+        notStored = registry.counter("holdfast.router.not.stored");
+        fed = registry.counter("holdfast.router.feed.records");
+        skipped = registry.counter("holdfast.router.feed.skipped");
+    }
+}

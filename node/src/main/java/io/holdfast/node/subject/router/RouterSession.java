@@ -1,0 +1,192 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.UserIdRules;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.live.LiveBus;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.live.LiveMessage.Origin;
+import io.holdfast.node.subject.live.LiveReceiver;
+import io.holdfast.node.subject.live.PausableSender;
+import io.holdfast.node.subject.router.Destinations.Destination;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.MessageResult;
+import io.holdfast.v1.Record;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one connection or call publishes and subscribes to. One thread at a time publishes; any thread may call the other methods. No method
+ * blocks. Receivers on this node get the session as the sender of its messages.
+ */
+public final class RouterSession implements PausableSender, AutoCloseable {
+    private final Router router;
+    private final Supplier<RequestContext> contexts;
+    private final Listener listener;
+    private final SessionAccess access;
+    private final Destinations destinations;
+    private final SessionWrites writes;
+    private final SessionStores stores;
+    private final AwaitedMessages awaited;
+    private final SessionSubscriptions subscriptions;
+    private final Pauses pauses;
+
+    /** Learns what happens to the messages that the session has accepted without a result. */
+    public interface Listener {
+        /** For a session that awaits all its messages. */
+        Listener NONE = (subject, why) -> {};
+
+        /** The home or a bound queue has refused a message, or has not confirmed it. Any thread, also after the session is closed; must not block. */
+        void notStored(Subject subject, Refusal why);
+    }
+
+    RouterSession(Router router, Supplier<RequestContext> contexts, Listener listener) {
+        this.router = router;
+        this.contexts = contexts;
+        this.listener = listener;
+        access = new SessionAccess(router.node.access(), contexts, router::period);
+        destinations = new Destinations(router, access);
+        writes = new SessionWrites(router.writer, router.metrics, false);
+        pauses = new Pauses(router, contexts);
+        stores = new SessionStores(router, writes);
+        awaited = new AwaitedMessages(router, this, destinations, writes, stores);
+        subscriptions = new SessionSubscriptions(router, access);
+    }
+
+    /**
+     * Delivers a message live, and stores it in its home and its bound queues. Headers cannot set its subject or reply subject. Ask
+     * {@link #pause()} afterwards.
+     *
+     * @throws Refusal if the message is neither delivered nor stored
+     */
+    public void publish(LiveMessage message) {
+        Subject subject = message.subject();
+        Destination destination = destinations.of(subject);
+        TopicRow home = destination.home();
+        LogRecord record = UserIdRules.apply(
+                RecordSubjects.without(message.record()), () -> contexts.get().principal());
+        LogRecord stored = home == null ? record : RecordSubjects.with(record, subject, message.replyTo());
+        int bytes = destination.checkSize(stored);
+        LiveMessage live = home == null && record == message.record()
+                ? message
+                : new LiveMessage(
+                        subject, message.replyTo(), record, home == null ? null : home.getName(), Origin.PUBLISHER);
+        boolean hasQueues = stores.hasQueues(live);
+        boolean isDurable = home != null || hasQueues;
+        if (isDurable || !subject.isInbox()) {
+            CompletableFuture<Void> sure = isDurable ? router.recentMetadata.prove() : router.recentMetadata.ensure();
+            if (!stores.isReady(sure) || !destinations.areCurrent()) {
+                storeWhenSure(live, sure, isDurable);
+            } else if (isDurable) {
+                report(subject, stores.toAll(live, home, stored, hasQueues, result -> {}));
+            }
+        }
+        pauses.count(destination.limited(), bytes);
+        router.bus.publish(live, this, hasQueues);
+    }
+
+    /** Live subscribers do not wait for this. The node may learn of a home or a queue meanwhile. */
+    private void storeWhenSure(LiveMessage live, CompletableFuture<Void> sure, boolean isDurable) {
+        Subject subject = live.subject();
+        Supplier<CompletableFuture<Void>> store = () -> {
+            TopicRow home = destinations.decide(subject).home();
+            return stores.toAll(
+                    live,
+                    home,
+                    RecordSubjects.with(live.record(), subject, live.replyTo()),
+                    stores.hasQueues(live),
+                    result -> {});
+        };
+        try {
+            report(subject, writes.hold(live.record(), () -> stores.inOrder(sure, store)));
+        } catch (Refusal stoppingOrFull) {
+            if (isDurable) {
+                throw stoppingOrFull;
+            }
+        }
+    }
+
+    private void report(Subject subject, CompletableFuture<Void> stored) {
+        writes.await(stored.whenComplete((ok, failure) -> {
+            if (failure != null) {
+                listener.notStored(subject, Errors.refusal(failure));
+            }
+        }));
+        pauses.forMemory(writes.room());
+    }
+
+    /**
+     * Null if the session may publish more. Otherwise the gateway should stop reading until the future completes: too much is not stored
+     * yet, the user has exceeded a limit, or a subscriber is behind. The future never fails.
+     */
+    public @Nullable CompletableFuture<Void> pause() {
+        return Pauses.both(pauses.all(), stores.pause());
+    }
+
+    /** For the bus. */
+    @Override
+    public void pause(int millis) {
+        pauses.forSubscribers(millis);
+    }
+
+    /**
+     * Stores a message in all its durable destinations, and delivers it live. Messages begin in the order of the calls. The future never
+     * fails: a refusal is the error of the result.
+     */
+    public CompletableFuture<MessageResult> publishAwaited(Record record) {
+        return awaited.publish(contexts.get(), record).thenCompose(result -> {
+            CompletableFuture<Void> behind = pauses.ofSubscribers();
+            return behind == null ? CompletableFuture.completedFuture(result) : behind.thenApply(over -> result);
+        });
+    }
+
+    /** Whether the subject is an inbox for which the user has no permission. Its messages must be neither stored nor retained. */
+    public boolean isOnlyLive(Subject subject) {
+        return access.isOnlyLive(subject);
+    }
+
+    /** For messages that must be stored even if their subject has no home. */
+    public KeptMessages kept() {
+        return new KeptMessages(router, this, destinations, writes, stores, pauses);
+    }
+
+    /**
+     * See {@link LiveBus#subscribe}. Messages above the user's limit for consuming are dropped, and counted in the receiver's backlog.
+     *
+     * @param onEnded is called once, on any thread, if the user loses the permission or the login
+     * @throws Refusal if the user lacks the permission, the session has too many subscriptions, or the node stops
+     */
+    public RouterSubscription subscribe(
+            SubjectFilter filter,
+            @Nullable String group,
+            boolean wantsLogs,
+            LiveReceiver receiver,
+            Consumer<Refusal> onEnded) {
+        router.checkServing();
+        return subscriptions.add(filter, group, wantsLogs, receiver, onEnded, true);
+    }
+
+    /** As {@link #subscribe} with logs, for the second filter of what the client sees as one subscription. Only the node's limit counts it. */
+    public RouterSubscription subscribeAlso(
+            SubjectFilter filter, @Nullable String group, LiveReceiver receiver, Consumer<Refusal> onEnded) {
+        return subscriptions.add(filter, group, true, receiver, onEnded, false);
+    }
+
+    /** Completes when every reachable node knows the subscriptions so far, and the messages so far are stored or reported. Never fails. */
+    public CompletableFuture<Void> synced() {
+        return CompletableFuture.allOf(router.bus.announced(), writes.stored());
+    }
+
+    /** Ends the subscriptions. Messages that were accepted are still stored. */
+    @Override
+    public void close() {
+        subscriptions.close();
+    }
+}

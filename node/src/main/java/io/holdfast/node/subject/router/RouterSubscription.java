@@ -1,0 +1,51 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.subject.live.LiveSubscription;
+import io.holdfast.subject.SubjectFilter;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A live subscription of a session. Any thread. */
+public final class RouterSubscription implements AutoCloseable {
+    private final SessionSubscriptions session;
+    private final LiveSubscription live;
+    private final @Nullable GuardedReceiver guarded;
+    private final Consumer<Refusal> onEnded;
+
+    /** @param guarded null if permissions are not checked */
+    RouterSubscription(
+            SessionSubscriptions session,
+            LiveSubscription live,
+            @Nullable GuardedReceiver guarded,
+            Consumer<Refusal> onEnded) {
+        this.session = session;
+        this.live = live;
+        this.guarded = guarded;
+        this.onEnded = onEnded;
+    }
+
+    public SubjectFilter filter() {
+        return live.filter();
+    }
+
+    void update(SessionAccess access) {
+        if (guarded != null) {
+            guarded.update(access, filter());
+        }
+    }
+
+    void end(Refusal why) {
+        live.close();
+        if (session.remove(this)) {
+            onEnded.accept(why);
+        }
+    }
+
+    /** Ends the subscription. Further calls do nothing. A message can still arrive shortly afterwards. */
+    @Override
+    public void close() {
+        session.remove(this);
+        live.close();
+    }
+}

@@ -1,0 +1,128 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.OpenCall;
+import io.holdfast.node.subject.live.LiveReceiver;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.ErrorReason;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of one session. It ends those whose permission or login is gone. Any thread. */
+final class SessionSubscriptions implements OpenCall {
+    private final Router router;
+    private final SessionAccess access;
+    /** Guarded by this object, like all that follows. */
+    private final Set<RouterSubscription> open = new HashSet<>();
+
+    /** Those that do not count for the limit of the connection. */
+    private final Set<RouterSubscription> uncounted = new HashSet<>(0);
+
+    private boolean isClosed;
+
+    SessionSubscriptions(Router router, SessionAccess access) {
+        this.router = router;
+        this.access = access;
+    }
+
+    /** See {@link RouterSession#subscribe}. */
+    RouterSubscription add(
+            SubjectFilter filter,
+            @Nullable String group,
+            boolean wantsLogs,
+            LiveReceiver receiver,
+            Consumer<Refusal> onEnded,
+            boolean counts) {
+        Object users = users();
+        access.checkSubscribe(filter);
+        GuardedReceiver guarded =
+                router.node.access().isEnforced() ? new GuardedReceiver(receiver, router.rates) : null;
+        if (guarded != null) {
+            guarded.update(access, filter);
+        }
+        if (counts) {
+            checkRoom();
+        }
+        RouterSubscription subscription = new RouterSubscription(
+                this,
+                router.bus.subscribe(filter, group, wantsLogs, guarded == null ? receiver : guarded),
+                guarded,
+                onEnded);
+        if (!register(subscription, counts)) {
+            subscription.close();
+        } else if (guarded != null && users != users()) {
+            // The check after that change may have missed the subscription.
+            router.node.executor().execute(() -> check(subscription));
+        }
+        return subscription;
+    }
+
+    private Object users() {
+        return router.node.state().image().users();
+    }
+
+    private synchronized void checkRoom() {
+        int max = router.node.config().limits().subscriptionsMax();
+        if (open.size() - uncounted.size() >= max) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                    "end other subscriptions, or raise limits.subscriptions: this connection has " + max);
+        }
+    }
+
+    /** Returns false if the session is closed. */
+    private synchronized boolean register(RouterSubscription subscription, boolean counts) {
+        if (!isClosed) {
+            open.add(subscription);
+            if (!counts) {
+                uncounted.add(subscription);
+            }
+            router.node.access().openCalls().add(this);
+        }
+        return !isClosed;
+    }
+
+    /** Returns false if it had ended before. */
+    synchronized boolean remove(RouterSubscription subscription) {
+        uncounted.remove(subscription);
+        return open.remove(subscription);
+    }
+
+    @Override
+    public void checkCredentials() {
+        if (!access.isProven()) {
+            checkAgain();
+        }
+    }
+
+    @Override
+    public void checkAgain() {
+        List<RouterSubscription> all;
+        synchronized (this) {
+            all = List.copyOf(open);
+        }
+        all.forEach(this::check);
+    }
+
+    private void check(RouterSubscription subscription) {
+        try {
+            access.checkSubscribe(subscription.filter());
+            subscription.update(access);
+        } catch (Refusal refusal) {
+            subscription.end(refusal);
+        }
+    }
+
+    void close() {
+        List<RouterSubscription> all;
+        synchronized (this) {
+            isClosed = true;
+            router.node.access().openCalls().remove(this);
+            all = List.copyOf(open);
+        }
+        all.forEach(RouterSubscription::close);
+    }
+}

@@ -1,0 +1,160 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The messages of one session that are not stored yet: their memory, and those who wait for them. Any thread. */
+final class SessionWrites {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionWrites.class);
+
+    /** A session pauses above it, until half of it is stored. */
+    static final int BYTES_MAX = 2 << 20;
+
+    /** The objects of a message and of each header, roughly. */
+    private static final int MESSAGE_BYTES = 256;
+
+    private static final int HEADER_BYTES = 64;
+
+    private final HomeWriter writer;
+    private final RouterMetrics metrics;
+    private final boolean canWait;
+    /** Guarded by this object, like all that follows. */
+    private Round round = new Round();
+
+    private CompletableFuture<Void> earlierRounds = CompletableFuture.completedFuture(null);
+    private long bytes;
+    private @Nullable CompletableFuture<Void> room;
+    private long roomAtBytes;
+
+    /** The messages between two calls of {@link #stored}. Partitions answer in any order. */
+    private static final class Round {
+        int open;
+
+        @Nullable
+        CompletableFuture<Void> ended;
+    }
+
+    /** @param canWait see {@link HomeWriter#reserve} */
+    SessionWrites(HomeWriter writer, RouterMetrics metrics, boolean canWait) {
+        this.canWait = canWait;
+        this.metrics = metrics;
+        this.writer = writer;
+    }
+
+    /**
+     * See {@link Unstored} for the parameters.
+     *
+     * @throws Refusal if the node stops, or has no memory left
+     */
+    void add(
+            TopicRow home,
+            @Nullable Subject subject,
+            LogRecord record,
+            @Nullable Record scheduled,
+            Consumer<PublishResult> onResult) {
+        int size = size(record);
+        writer.reserve(size, canWait);
+        Round mine;
+        synchronized (this) {
+            mine = round;
+            mine.open++;
+            bytes += size;
+        }
+        writer.add(home, new Unstored(subject, record, scheduled, result -> {
+            (result.hasError() ? metrics.notStored : metrics.stored).inc();
+            try {
+                onResult.accept(result);
+            } catch (RuntimeException e) { // the messages of other sessions are in the same batch
+                LOG.error("unexpected failure after a message to {} had its result", home.getName(), e);
+            }
+            writer.release(size);
+            ended(mine, size);
+        }));
+    }
+
+    /**
+     * Counts the memory of a message that takes another way to its topic, until that ends. {@link #stored} does not wait for it.
+     *
+     * @throws Refusal if the node stops, or has no memory left
+     */
+    CompletableFuture<Void> hold(LogRecord record, Supplier<CompletableFuture<Void>> way) {
+        int size = size(record);
+        writer.reserve(size, canWait);
+        synchronized (this) {
+            bytes += size;
+        }
+        return CompletableFuture.completedFuture(way).thenCompose(Supplier::get).whenComplete((ok, failure) -> {
+            writer.release(size);
+            ended(null, size);
+        });
+    }
+
+    /** Makes {@link #stored} wait for further work on a message. */
+    void await(CompletableFuture<?> work) {
+        if (work.isDone()) {
+            return;
+        }
+        Round mine;
+        synchronized (this) {
+            mine = round;
+            mine.open++;
+        }
+        work.whenComplete((ok, failure) -> ended(mine, 0));
+    }
+
+    private static int size(LogRecord record) {
+        return (int) record.sizeInBytes()
+                + MESSAGE_BYTES
+                + HEADER_BYTES * record.headers().size();
+    }
+
+    private void ended(@Nullable Round its, int size) {
+        CompletableFuture<Void> roundEnded;
+        CompletableFuture<Void> hasRoom = null;
+        synchronized (this) {
+            roundEnded = its != null && --its.open == 0 ? its.ended : null;
+            bytes -= size;
+            if (bytes <= roomAtBytes) {
+                hasRoom = room;
+                room = null;
+            }
+        }
+        if (roundEnded != null) {
+            roundEnded.complete(null);
+        }
+        if (hasRoom != null) {
+            hasRoom.complete(null);
+        }
+    }
+
+    /** Null if the session may go on. On a crowded node a session waits for all its messages, but never for those of others. */
+    synchronized @Nullable CompletableFuture<Void> room() {
+        boolean isCrowded = writer.isCrowded();
+        if (room == null && bytes > (isCrowded ? 0 : BYTES_MAX)) {
+            room = new CompletableFuture<>();
+            roomAtBytes = isCrowded ? 0 : BYTES_MAX / 2;
+        }
+        return room;
+    }
+
+    /** Completes when all messages so far have their results. */
+    synchronized CompletableFuture<Void> stored() {
+        if (round.open > 0) {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            round.ended = ended;
+            round = new Round();
+            earlierRounds = CompletableFuture.allOf(earlierRounds, ended);
+        }
+        return earlierRounds;
+    }
+}

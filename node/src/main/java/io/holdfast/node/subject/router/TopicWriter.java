@@ -1,0 +1,238 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.TopicKeys;
+import io.holdfast.internal.v1.PartitionAssignment;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.log.MessageLimits;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.ItemError;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.WriteOutcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the messages of all sessions of this node in one topic. Each partition has one batch in flight, while the next one fills. When
+ * keys move to other partitions, the writer waits for all batches in flight and places the waiting messages again, so that a key keeps its
+ * order. In memory only; any thread.
+ */
+final class TopicWriter {
+    private final Resources resources;
+    /** Guarded by this object, like all that follows. A partition has a line while it has messages. */
+    private final Map<Integer, PartitionLine> lines = new HashMap<>();
+    /** The row by whose keys the messages are in their lines. */
+    private TopicRow topic;
+
+    private TopicKeys keys;
+    /** Lines that have a batch in flight, or are about to take one. The others wait until the messages are placed again. */
+    private int working;
+
+    /**
+     * What the writers of a node share.
+     *
+     * @param topics the current row of a topic; null if it was deleted
+     */
+    record Resources(
+            LongFunction<@Nullable TopicRow> topics, Sender sender, Limits limits, Executor executor, Timer timer) {}
+
+    /** See {@link BatchSender#send}. */
+    interface Sender {
+        CompletableFuture<List<PublishResult>> send(PublishRequest batch);
+    }
+
+    TopicWriter(TopicRow topic, Resources resources) {
+        this.resources = resources;
+        this.topic = topic;
+        this.keys = TopicKeys.of(topic);
+    }
+
+    void add(Unstored message) {
+        PartitionLine fresh;
+        synchronized (this) {
+            fresh = place(message);
+        }
+        if (fresh != null) {
+            start(fresh);
+        }
+    }
+
+    /** Returns the line if it is new. The caller must start it. */
+    private @Nullable PartitionLine place(Unstored message) {
+        int partition = topic.getAssignmentsCount() == 1 ? 0 : keys.partition(message.key());
+        PartitionLine known = lines.get(partition);
+        if (known != null) {
+            known.add(message);
+            return null;
+        }
+        PartitionLine line = new PartitionLine(partition);
+        line.add(message);
+        lines.put(partition, line);
+        working++;
+        return line;
+    }
+
+    private void start(PartitionLine line) {
+        resources.executor.execute(() -> next(line, resources.timer.nanoTime()));
+    }
+
+    /** @param sinceNanos when the line last had a result for a message */
+    private void next(PartitionLine line, long sinceNanos) {
+        List<Unstored> batch = List.of();
+        List<PartitionLine> fresh = List.of();
+        TopicRow row;
+        synchronized (this) {
+            TopicRow now = resources.topics.apply(topic.getTopicId());
+            if (now != null && hasSameKeys(now)) {
+                topic = now;
+            }
+            row = topic;
+            if (!line.isEmpty() && (now == null || now == row)) {
+                batch = line.takeBatch(MessageLimits.of(row.getConfig(), resources.limits));
+            } else {
+                fresh = stop(line, now == null ? row : now);
+            }
+        }
+        fresh.forEach(this::start);
+        if (!batch.isEmpty()) {
+            send(line, row, batch, sinceNanos);
+        }
+    }
+
+    private boolean hasSameKeys(TopicRow other) {
+        if (other == topic) {
+            return true;
+        }
+        boolean same = other.getAssignmentsCount() == topic.getAssignmentsCount()
+                && TopicKeys.hasRanges(other) == TopicKeys.hasRanges(topic);
+        for (int p = 0; same && p < topic.getAssignmentsCount(); p++) {
+            PartitionAssignment ours = topic.getAssignments(p);
+            PartitionAssignment theirs = other.getAssignments(p);
+            same = ours.getKeysVersion() == theirs.getKeysVersion()
+                    && TopicKeys.isSplitting(ours) == TopicKeys.isSplitting(theirs);
+        }
+        return same;
+    }
+
+    /** Takes a line out of work. The last one places the messages that still wait, and returns their lines. */
+    private List<PartitionLine> stop(PartitionLine line, TopicRow now) {
+        if (line.isEmpty()) {
+            lines.remove(line.partition);
+        }
+        if (--working > 0 || (lines.isEmpty() && now == topic)) {
+            return List.of();
+        }
+        List<Unstored> waiting = new ArrayList<>();
+        lines.values().forEach(one -> waiting.addAll(one.takeAll()));
+        lines.clear();
+        topic = now;
+        keys = TopicKeys.of(now);
+        waiting.forEach(this::place);
+        return List.copyOf(lines.values());
+    }
+
+    private void send(PartitionLine line, TopicRow row, List<Unstored> batch, long sinceNanos) {
+        PublishRequest.Builder request = PublishRequest.newBuilder()
+                .setTopic(row.getName())
+                .setTopicId(row.getTopicId())
+                .setPartition(line.partition)
+                .setSkipLive(true);
+        if (TopicKeys.hasRanges(row)) {
+            request.setKeysVersion(row.getAssignments(line.partition).getKeysVersion());
+        }
+        batch.forEach(message -> request.addRecords(message.toApi()));
+        // The result comes on the thread that applies entries, which must not deliver messages.
+        resources
+                .sender
+                .send(request.build())
+                .thenAcceptAsync(results -> answered(line, row, batch, results, sinceNanos), resources.executor);
+    }
+
+    private void answered(
+            PartitionLine line, TopicRow row, List<Unstored> batch, List<PublishResult> results, long sinceNanos) {
+        List<Unstored> refused = new ArrayList<>();
+        ItemError error = null;
+        for (int i = 0; i < batch.size(); i++) {
+            if (results.get(i).hasError()) {
+                refused.add(batch.get(i));
+                error = results.get(i).getError();
+            } else {
+                batch.get(i).onResult().accept(results.get(i));
+            }
+        }
+        long now = resources.timer.nanoTime();
+        boolean haveKeysMoved = error != null && error.getReason() == ErrorReason.ERROR_REASON_KEYS_MOVED;
+        if (haveKeysMoved && now - sinceNanos < BatchSender.PATIENCE.toNanos()) {
+            putBack(line, refused, refused.size());
+            resources.timer.schedule(() -> next(line, sinceNanos), BatchSender.RETRY_NANOS);
+            return;
+        }
+        if (error != null && refused.size() > 1 && mayBeOfOneRecord(error)) {
+            putBack(line, refused, refused.size() / 2);
+        } else if (error != null) {
+            fail(refused, error);
+            if (haveKeysMoved || BatchSender.isTemporary(error)) {
+                // The others have waited for the same partition.
+                fail(
+                        takeAll(line),
+                        error.toBuilder()
+                                .setOutcome(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED)
+                                .build());
+            } else if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL
+                    && mayBeOfOneRecord(error)
+                    && !FallbackTopic.NAME.equals(row.getName())) {
+                // Otherwise each of them would need a call of its own to be refused.
+                // The fallback topic can be full for single subjects.
+                List<Unstored> passedOver = takePassedOver(line, refused.get(0).isScheduled());
+                fail(passedOver, error);
+                refused.addAll(passedOver);
+            }
+            if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL
+                    || error.getReason() == ErrorReason.ERROR_REASON_DISK_FULL) {
+                fail(takeFollowers(line, refused), error);
+            }
+        }
+        next(line, now);
+    }
+
+    /** Whether smaller batches can separate a bad record, or the first that does not fit, from its neighbours. */
+    private static boolean mayBeOfOneRecord(ItemError error) {
+        return error.getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
+                && switch (error.getReason()) {
+                    case ERROR_REASON_INVALID_REQUEST,
+                            ERROR_REASON_INVALID_BATCH,
+                            ERROR_REASON_RECORD_TOO_LARGE,
+                            ERROR_REASON_TOPIC_FULL -> true;
+                    default -> false;
+                };
+    }
+
+    private synchronized void putBack(PartitionLine line, List<Unstored> messages, int nextRecordsMax) {
+        line.putBack(messages, nextRecordsMax);
+    }
+
+    private synchronized List<Unstored> takeAll(PartitionLine line) {
+        return line.takeAll();
+    }
+
+    private synchronized List<Unstored> takePassedOver(PartitionLine line, boolean scheduled) {
+        return line.takePassedOver(scheduled);
+    }
+
+    private synchronized List<Unstored> takeFollowers(PartitionLine line, List<Unstored> refused) {
+        return line.takeFollowers(refused);
+    }
+
+    private static void fail(List<Unstored> messages, ItemError error) {
+        PublishResult result = PublishResult.newBuilder().setError(error).build();
+        messages.forEach(message -> message.onResult().accept(result));
+    }
+}

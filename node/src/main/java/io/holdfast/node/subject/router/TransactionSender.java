@@ -1,0 +1,67 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.Sequence;
+import io.holdfast.v1.TransactionRef;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the records of one transaction of this node, in batches and each once. As with {@link TopicSender}, its owner checks the
+ * permissions. The owner also bounds their size. One thread at a time.
+ */
+public final class TransactionSender {
+    private final TransactionRef transaction;
+    private final TopicWriter.Resources shared;
+    private final TopicWriter.Resources resources;
+    private final Map<Long, TopicWriter> writers = new HashMap<>();
+    /** How many records each partition has stored. It has one batch in flight, so this is the sequence of the next. */
+    private final Map<Partition, Integer> stored = new ConcurrentHashMap<>();
+
+    private record Partition(long topicId, int number) {}
+
+    public TransactionSender(Router router, TransactionRef transaction) {
+        this.transaction = transaction;
+        shared = router.writer.resources;
+        resources = new TopicWriter.Resources(
+                shared.topics(), this::send, shared.limits(), shared.executor(), shared.timer());
+    }
+
+    /**
+     * The future never fails.
+     *
+     * @param scheduled the same record with its due time, which needs feature level 3; null if it has none
+     */
+    public CompletableFuture<PublishResult> store(
+            TopicRow topic, @Nullable Subject subject, LogRecord record, @Nullable Record scheduled) {
+        CompletableFuture<PublishResult> result = new CompletableFuture<>();
+        writers.computeIfAbsent(topic.getTopicId(), id -> new TopicWriter(topic, resources))
+                .add(new Unstored(subject, record, scheduled, result::complete));
+        return result;
+    }
+
+    private CompletableFuture<List<PublishResult>> send(PublishRequest batch) {
+        Partition partition = new Partition(batch.getTopicId(), batch.getPartition());
+        PublishRequest numbered = batch.toBuilder()
+                .setTransaction(transaction)
+                .setSequence(Sequence.newBuilder()
+                        .setProducerId(transaction.getProducerId())
+                        .setEpoch(transaction.getEpoch())
+                        .setFirstSequence(stored.getOrDefault(partition, 0)))
+                .build();
+        return shared.sender().send(numbered).thenApply(results -> {
+            long count = results.stream().filter(result -> !result.hasError()).count();
+            stored.merge(partition, (int) count, Integer::sum);
+            return results;
+        });
+    }
+}

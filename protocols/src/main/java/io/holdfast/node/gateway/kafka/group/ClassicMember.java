@@ -1,0 +1,96 @@
+package io.holdfast.node.gateway.kafka.group;
+
+import io.holdfast.node.gateway.kafka.wire.ClientProgram;
+import io.holdfast.protocols.kafka.GatewayGroups.Interest;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ConsumerProtocolSubscription;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.jspecify.annotations.Nullable;
+
+/** A member of a {@link ClassicGroup}, which is the only one to change it. */
+final class ClassicMember {
+    /** A way to assign partitions that a member knows, with what the leader must know of the member for it. */
+    record Protocol(String name, byte[] metadata) {}
+
+    /**
+     * What a member says when it joins.
+     *
+     * @param instanceId name that the member keeps over restarts; null for none
+     */
+    record Joining(
+            String memberId,
+            @Nullable String instanceId,
+            ClientProgram client,
+            String protocolType,
+            List<Protocol> protocols,
+            long sessionNanos,
+            long rebalanceNanos) {
+        /** The topics that the member subscribes to; null if it is not a consumer, or its metadata cannot be read. */
+        @Nullable
+        Set<String> topics() {
+            if (!protocolType.equals(KafkaGroupAdmin.CONSUMER)) {
+                return null;
+            }
+            Set<String> topics = new HashSet<>();
+            try {
+                // Later versions only add fields, so the first version reads the topics of all.
+                protocols.forEach(one -> topics.addAll(new ConsumerProtocolSubscription(
+                                new ByteBufferAccessor(
+                                        ByteBuffer.wrap(one.metadata).position(Short.BYTES)),
+                                (short) 0)
+                        .topics()));
+            } catch (RuntimeException unreadable) {
+                return null;
+            }
+            return topics;
+        }
+
+        /** Memory that this takes, about. */
+        long bytes() {
+            return memberId.length()
+                    + (instanceId == null ? 0 : instanceId.length())
+                    + client.id().length()
+                    + protocolType.length()
+                    + protocols.stream()
+                            .mapToLong(one -> one.name.length() + one.metadata.length)
+                            .sum();
+        }
+    }
+
+    final String id;
+    Joining said;
+    byte[] assignment = new byte[0];
+    long heardNanos;
+
+    @Nullable
+    Interest interest;
+
+    @Nullable
+    CompletableFuture<ClassicGroup.Joined> joining;
+
+    @Nullable
+    CompletableFuture<ClassicGroup.Synced> syncing;
+
+    ClassicMember(Joining said, long nowNanos) {
+        this.id = said.memberId;
+        this.said = said;
+        this.heardNanos = nowNanos;
+    }
+
+    @Nullable
+    String instanceId() {
+        return said.instanceId;
+    }
+
+    byte[] metadata(String protocol) {
+        return said.protocols.stream()
+                .filter(one -> one.name.equals(protocol))
+                .findFirst()
+                .map(Protocol::metadata)
+                .orElseGet(() -> new byte[0]);
+    }
+}

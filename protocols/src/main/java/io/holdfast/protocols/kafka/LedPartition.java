@@ -1,0 +1,82 @@
+package io.holdfast.protocols.kafka;
+
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.node.gateway.TopicView;
+import io.holdfast.node.log.Isolation;
+import io.holdfast.node.request.RequestContext;
+import java.util.concurrent.CompletableFuture;
+
+/** A partition that this node leads, for one request of a caller who may read it. Any thread. */
+public final class LedPartition {
+    private final RequestContext context;
+    private final TopicView topic;
+    private final PartitionReplica replica;
+    private final GatewayReads reads;
+
+    LedPartition(RequestContext context, TopicView topic, PartitionReplica replica, GatewayReads reads) {
+        this.context = context;
+        this.topic = topic;
+        this.replica = replica;
+        this.reads = reads;
+    }
+
+    public TopicView topic() {
+        return topic;
+    }
+
+    /** The first offset that is not deleted. */
+    public long startOffset() {
+        return replica.log().startOffset();
+    }
+
+    /** The offset after the last record, including those of open transactions. */
+    public long highWatermark() {
+        return replica.highWatermark();
+    }
+
+    /** The first offset of an open transaction, or else the high watermark. */
+    public long stableOffset() {
+        return replica.stableOffset();
+    }
+
+    /**
+     * The first offset that a reader cannot read yet.
+     *
+     * @param uncommitted whether the reader takes records of open transactions
+     */
+    public long end(boolean uncommitted) {
+        return Isolation.of(uncommitted).end(replica);
+    }
+
+    /** The offset after the last record that exists below an offset. Aborted records do not exist. */
+    public long recordsEnd(long before) {
+        return replica.log().recordsEnd(before);
+    }
+
+    /**
+     * Runs a task once when the record with this offset can be read. The task must not block.
+     *
+     * @param uncommitted whether the reader takes records of open transactions
+     * @return ends the wait
+     */
+    public Runnable whenReadable(long offset, boolean uncommitted, Runnable wake) {
+        return Isolation.of(uncommitted).whenReadable(replica, offset, wake);
+    }
+
+    /**
+     * Reads stored batches without waiting. If the consumer is far behind, it reads committed records ahead. Every refusal is one of the future.
+     *
+     * @param uncommitted whether the reader takes records of open transactions
+     * @param memory gets the batches. The caller must not use it until the read has ended
+     */
+    public CompletableFuture<StoredBatches> read(
+            long offset, int bytesMax, boolean uncommitted, ResponseMemory memory) {
+        try {
+            return reads.read(
+                    new GatewayReads.Read(context, topic.name(), replica, offset, bytesMax, Isolation.of(uncommitted)),
+                    memory);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.holdfast.protocols.kafka;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The result of a read.
+ *
+ * @param bytes batches without gaps, valid until the {@link ResponseMemory} of the read is closed. No other reader has them
+ * @param nextOffset where the reader continues
+ */
+public record StoredBatches(ByteBuffer bytes, long nextOffset) {}

@@ -1,0 +1,83 @@
+package io.holdfast.protocols.mqtt.retained;
+
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.AwaitDeliveryRequest;
+import io.holdfast.internal.v1.AwaitDeliveryResponse;
+import io.holdfast.internal.v1.RetainedNodeServiceGrpc;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.subject.live.LiveBus;
+import io.holdfast.subject.Subject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The messages that nodes have retained and not delivered yet. A subscriber that got one from the table would then get the older ones that are
+ * still on their way. In memory only. Any thread; no method blocks.
+ */
+final class UndeliveredMessages {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** An older message counts as delivered. It includes the difference between clocks. */
+    private static final long RECENT_MS = 10_000;
+
+    private final NodeContext node;
+    private final LiveBus bus;
+
+    /** Those of this node, by subject. */
+    private final Map<String, CompletableFuture<Void>> local = new ConcurrentHashMap<>();
+
+    UndeliveredMessages(NodeContext node, LiveBus bus) {
+        this.node = node;
+        this.bus = bus;
+    }
+
+    void add(Subject subject, CompletableFuture<Void> delivered) {
+        String name = subject.toString();
+        CompletableFuture<Void> all =
+                local.merge(name, delivered.exceptionally(refused -> null), CompletableFuture::allOf);
+        all.thenRun(() -> local.remove(name, all));
+    }
+
+    /** Completes when all nodes that answer in time have delivered these messages. Never fails. */
+    CompletableFuture<Void> await(List<RetainedMessages.Retained> messages) {
+        long sinceMs = System.currentTimeMillis() - RECENT_MS;
+        AwaitDeliveryRequest request = AwaitDeliveryRequest.newBuilder()
+                .addAllSubjects(messages.stream()
+                        .filter(one -> one.retainedMs() > sinceMs)
+                        .map(one -> one.subject().toString())
+                        .toList())
+                .build();
+        if (request.getSubjectsCount() == 0 || !node.state().image().supports(FeatureLevel.THIRD)) {
+            return DONE;
+        }
+        return CompletableFuture.allOf(node.state().image().nodes().keySet().stream()
+                        .filter(id -> !node.state().isDown(id))
+                        .map(id -> DONE.thenCompose(ok -> GrpcFutures.outsideRequest(() -> ask(id, request))))
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(unreachable -> null)
+                .completeOnTimeout(null, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private CompletableFuture<AwaitDeliveryResponse> ask(int id, AwaitDeliveryRequest request) {
+        return node.forwarder()
+                .runOn(
+                        node.ownRequest().withDeadline(PATIENCE),
+                        id,
+                        () -> awaitHere(request),
+                        other -> RetainedNodeServiceGrpc.newFutureStub(other).awaitDelivery(request));
+    }
+
+    CompletableFuture<AwaitDeliveryResponse> awaitHere(AwaitDeliveryRequest request) {
+        return CompletableFuture.allOf(request.getSubjectsList().stream()
+                        .map(subject -> local.getOrDefault(subject, DONE))
+                        .toArray(CompletableFuture[]::new))
+                .thenCompose(ok -> bus.delivered())
+                .thenApply(ok -> AwaitDeliveryResponse.getDefaultInstance());
+    }
+}

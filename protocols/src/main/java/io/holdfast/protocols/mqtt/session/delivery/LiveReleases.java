@@ -1,0 +1,98 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.subject.Subject;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** Tells the {@link LiveOrder} of a session how far its client has got the other messages. Only on the thread of the session. */
+final class LiveReleases {
+    /** A position that passes the records of others wakes no session. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** A topic that does not answer must not keep a client from connecting. */
+    private static final long ENDS_WAIT_SECONDS = 3;
+
+    /** After so many ticks of holding, live messages replace the retained ones that they wait for. */
+    private static final int SCAN_TICKS_MAX = 5;
+
+    final LiveOrder order;
+
+    private final Resources resources;
+    private final Client client;
+    private final Supplies supplies;
+    private final Outflow outflow;
+    private int holdingTicks;
+    private boolean isTimerSet;
+
+    LiveReleases(Resources resources, Client client, Supplies supplies, Outflow outflow) {
+        this.resources = resources;
+        this.client = client;
+        this.supplies = supplies;
+        this.outflow = outflow;
+        order = new LiveOrder(client.listener(), () -> client.thread().execute(this::release));
+    }
+
+    /**
+     * Makes later live messages wait for all that these topics have now. The session has missed the live copies of those records, so it does not
+     * know their subjects. Any thread; the future never fails.
+     */
+    CompletableFuture<Void> expectEnds(Set<Long> topicIds) {
+        return CompletableFuture.allOf(topicIds.stream().map(this::expectEnd).toArray(CompletableFuture[]::new))
+                .exceptionally(unreachable -> null)
+                .completeOnTimeout(null, ENDS_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<Void> expectEnd(long topicId) {
+        return resources
+                .logs()
+                .ends(topicId)
+                .thenAccept(ends -> order.expectAny(IntStream.range(0, ends.size())
+                        .mapToObj(partition -> new LogPlace(topicId, partition, ends.get(partition) - 1))
+                        .toList()));
+    }
+
+    /** The client gets a record of the log next. The retained messages of the same batch have come before it. */
+    void releaseBefore(Subject subject, LogPlace next) {
+        order.scannedUntil(supplies.retained.firstUnfinished());
+        order.releaseBefore(subject, next);
+    }
+
+    void release() {
+        if (!outflow.hasSentAllTaken()) {
+            return;
+        }
+        order.scannedUntil(supplies.retained.firstUnfinished());
+        if (order.isHolding()) {
+            order.release(supplies.log.passed());
+        }
+        if (!order.isHolding()) {
+            holdingTicks = 0;
+        } else if (!isTimerSet && holdingTicks < SCAN_TICKS_MAX) {
+            isTimerSet = true;
+            resources.logs().timer().schedule(() -> client.thread().execute(this::retry), RETRY_NANOS);
+        }
+    }
+
+    private void retry() {
+        isTimerSet = false;
+        release();
+    }
+
+    void tick() {
+        if (order.isEmpty() || !outflow.hasSentAllTaken()) {
+            return;
+        }
+        holdingTicks = order.isHolding() ? holdingTicks + 1 : 0;
+        if (holdingTicks >= SCAN_TICKS_MAX) {
+            order.stopWaitingForScans(supplies.retained::skip);
+        }
+        if (holdingTicks > 1) {
+            order.releaseEachSubject(supplies.log.passed());
+        } else {
+            order.release(supplies.log.passed());
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import io.holdfast.internal.v1.StoredSubscription;
+import io.holdfast.protocols.mqtt.session.client.Qos;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a subscription is owed after it was replaced by one at QoS 0. It reads the logs until a connection begins without such messages,
+ * so that no live message overtakes them.
+ *
+ * @param former holds for the records before {@code ends}
+ * @param isStored false below feature level 3
+ */
+public record LoweredQos(Qos former, Map<Long, List<Long>> ends, boolean isStored) {
+    /** Null if a session at these positions is owed nothing. */
+    public static @Nullable LoweredQos of(StoredSubscription stored, Map<Long, List<Long>> positions) {
+        boolean isOwed = stored.getLoweredAtList().stream()
+                .anyMatch(end -> positions.containsKey(end.getTopicId())
+                        && Offsets.isBehind(positions.get(end.getTopicId()), end.getOffsetsList()));
+        return isOwed
+                ? new LoweredQos(Qos.of(stored.getFormerQos()), Offsets.of(stored.getLoweredAtList()), true)
+                : null;
+    }
+
+    void addTo(StoredSubscription.Builder stored) {
+        if (isStored) {
+            stored.setFormerQos(former.level()).addAllLoweredAt(Offsets.toStored(ends));
+        }
+    }
+}

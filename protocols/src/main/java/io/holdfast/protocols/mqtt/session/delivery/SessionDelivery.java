@@ -1,0 +1,490 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import com.google.common.collect.Maps;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.DeliveryProgress;
+import io.holdfast.internal.v1.SlowSession;
+import io.holdfast.internal.v1.StoredSubscription;
+import io.holdfast.internal.v1.StoredSubscriptions;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.OpenCall;
+import io.holdfast.protocols.mqtt.session.client.Answer;
+import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.protocols.mqtt.session.client.Subscription;
+import io.holdfast.v1.Action;
+import io.holdfast.v1.ErrorReason;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscriptions of one connection's session, and the messages for its client. Only on {@link SessionListener#thread}; no method blocks.
+ * Futures complete on any thread, and fail with a {@link Refusal}.
+ */
+public final class SessionDelivery implements OpenCall {
+    /** Of all topics that a new subscription makes its session follow. */
+    static final int PARTITIONS_MAX = 4_096;
+
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    private static final Runnable NOTHING = () -> {};
+
+    private final Resources resources;
+    private final Client client;
+    private final Consumer<SessionDelivery> onClosed;
+    private final SubscriptionTable table = new SubscriptionTable();
+    private final Flights flights;
+    private final Supplies supplies;
+    private final Outflow outflow;
+    private final LiveFlow live;
+    private final LiveReleases releases;
+    private final StatusFlow status;
+    private final Saves saves;
+    private final boolean isPersistent;
+
+    /** Subscriptions change in the order of the calls. It never fails. */
+    private CompletableFuture<?> lastChange = DONE;
+
+    /** Whether ticks and changes of the metadata concern it. */
+    private volatile boolean hasWork;
+
+    /** Until then, its state is incomplete, and must not be stored. */
+    private boolean isResumed;
+
+    private boolean isClosed;
+
+    private record Wanted(Subscription options, CompletableFuture<Map<Long, List<Long>>> ends) {}
+
+    private record Entered(Subscribed subscribed, boolean isNew, boolean getsRetained) {}
+
+    SessionDelivery(
+            Resources resources,
+            Client client,
+            Deliveries.Stored stored,
+            int receiveMax,
+            Consumer<SessionDelivery> onClosed) {
+        this.resources = resources;
+        this.client = client;
+        this.onClosed = onClosed;
+        isPersistent = stored.isPersistent();
+        flights = new Flights(receiveMax, stored.progress());
+        supplies = new Supplies(resources, client, table, receiveMax, this::proceed);
+        saves = new Saves(client, stored, table, this::progress);
+        outflow = new Outflow(
+                client.listener(),
+                flights,
+                new OutflowSession(resources, client, supplies, saves, this::releases),
+                resources.logs().timer());
+        status = new StatusFlow(client.listener(), table);
+        releases = new LiveReleases(resources, client, supplies, outflow);
+        live = new LiveFlow(client, table, supplies.log::follows, supplies.retained, releases.order);
+    }
+
+    private LiveReleases releases() {
+        return releases;
+    }
+
+    private void proceed() {
+        outflow.proceed();
+    }
+
+    /** Takes up the stored subscriptions. Old metadata would make it forget its positions in new homes. */
+    CompletableFuture<Void> resume(Deliveries.Stored stored) {
+        if (stored.subscriptions().isEmpty() && stored.progress().getFlightsCount() == 0) {
+            isResumed = true;
+            return DONE;
+        }
+        Map<Long, List<Long>> positions = Offsets.of(stored.progress().getPositionsList());
+        CompletableFuture<Void> restored = resources.currentMetadata();
+        // A task for each page leaves the thread to other connections in between.
+        for (Map.Entry<Integer, StoredSubscriptions> page :
+                stored.subscriptions().entrySet()) {
+            restored = restored.thenRunAsync(() -> restore(page.getKey(), page.getValue(), positions), client.thread());
+        }
+        return restored.thenComposeAsync(ok -> continueAt(stored.progress()), client.thread());
+    }
+
+    private void restore(int page, StoredSubscriptions subscriptions, Map<Long, List<Long>> positions) {
+        for (StoredSubscription stored : subscriptions.getSubscriptionsList()) {
+            Subscribed subscribed = Subscribed.of(stored);
+            subscribed.page = page;
+            subscribed.lowered = LoweredQos.of(stored, positions);
+            subscribed.reached(positions);
+            try {
+                add(subscribed, false);
+                if (readsLogs(subscribed)) {
+                    supplies.log.subscribe(subscribed);
+                }
+            } catch (Refusal refusal) {
+                // The session loses the subscription. Otherwise its client could never connect again.
+                if (refusal.reason() != ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
+                    throw refusal;
+                }
+                table.pages.changed(page);
+            }
+        }
+    }
+
+    private CompletableFuture<Void> continueAt(DeliveryProgress progress) {
+        hasWork = true; // before the metadata are read, so that no change is missed
+        supplies.log.follow(Offsets.of(progress.getPositionsList()));
+        supplies.retained.resume(table.all(), progress);
+        isResumed = true;
+        table.all().forEach(subscribed -> {
+            subscribed.isActive = true;
+            subscribed.isConfirmed = true;
+        });
+        members().forEach(ShareMember::update);
+        if (table.pages.hasChanges()) {
+            saves.save();
+        }
+        return announced(supplies.log.topicIds());
+    }
+
+    /** Completes when the session learns of each new message, and knows how far these topics have older ones. */
+    private CompletableFuture<Void> announced(Set<Long> topicIds) {
+        return client.router().synced().thenComposeAsync(ok -> releases.expectEnds(topicIds), client.thread());
+    }
+
+    /** Deliveries begin, first those that the client has not acknowledged. */
+    public void start() {
+        if (!isClosed) {
+            live.start();
+            outflow.start();
+        }
+    }
+
+    /** The QoS that a subscription gets. A queue group cannot tie a message to one session, as QoS 2 would need. */
+    public static Qos granted(Subscription subscription) {
+        return subscription.group() == null
+                ? subscription.qos()
+                : subscription.qos().atMost(Qos.AT_LEAST_ONCE);
+    }
+
+    /**
+     * Each result completes when its subscription is stored, and gets each message that is published from then on. The caller answers its
+     * client, and then runs the results on its thread, which sends the retained messages.
+     */
+    public List<CompletableFuture<Runnable>> subscribe(List<Subscription> subscriptions) {
+        List<Wanted> wanted = subscriptions.stream()
+                .map(SessionDelivery::withGrantedQos)
+                .map(options -> new Wanted(options, ends(options)))
+                .toList();
+        CompletableFuture<List<CompletableFuture<Runnable>>> installed =
+                inOrder(allOf(wanted.stream().map(Wanted::ends)), () -> install(wanted));
+        return IntStream.range(0, wanted.size())
+                .mapToObj(i -> installed.thenCompose(results -> results.get(i)))
+                .toList();
+    }
+
+    private static Subscription withGrantedQos(Subscription wanted) {
+        return new Subscription(
+                wanted.name(),
+                wanted.filters(),
+                wanted.group(),
+                granted(wanted),
+                wanted.noLocal(),
+                wanted.retainAsPublished(),
+                wanted.sendRetained(),
+                wanted.id());
+    }
+
+    private static CompletableFuture<Void> allOf(Stream<CompletableFuture<?>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
+    }
+
+    /** Where the subscription begins in the logs, or where its QoS changes. */
+    private CompletableFuture<Map<Long, List<Long>>> ends(Subscription options) {
+        if (options.group() == null && !Subscribed.readsLogs(options) && !readsLogs(table.get(options.name()))) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        FollowedTopics topics = new FollowedTopics(
+                resources.node(),
+                client.context(),
+                options.filters(),
+                options.filters().get(0).isExact());
+        // Other protocols store messages for sessions only if the fallback topic exists.
+        // A shared subscription also needs a group there from its beginning, which later members can see.
+        CompletableFuture<?> prepared = resources.currentMetadata();
+        if (options.qos() != Qos.AT_MOST_ONCE) {
+            prepared = prepared.thenCompose(ok -> resources.fallback().ensure());
+        }
+        return prepared.thenCompose(ok -> {
+            Collection<TopicRow> touched = topics.update(resources.image()).values();
+            if (touched.stream().mapToInt(TopicRow::getAssignmentsCount).sum() > PARTITIONS_MAX) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                        "use a narrower filter, or QoS 0: its topics have more than " + PARTITIONS_MAX + " partitions");
+            }
+            return resources.logs().ends(options.group() == null ? touched : List.of());
+        });
+    }
+
+    /** The change runs after the earlier ones, and when its preparation has ended in any way. */
+    private <R> CompletableFuture<R> inOrder(CompletableFuture<?> prepared, Supplier<R> change) {
+        CompletableFuture<R> changed = CompletableFuture.allOf(lastChange, prepared)
+                .handleAsync(
+                        (ok, failure) -> {
+                            if (isClosed) {
+                                throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "connect again: it has closed");
+                            }
+                            return change.get();
+                        },
+                        client.thread());
+        lastChange = changed.handle((result, failure) -> null);
+        return changed;
+    }
+
+    /** Their ends are known. To follow the logs takes time for each topic of the session, so it is done once for all. */
+    private List<CompletableFuture<Runnable>> install(List<Wanted> wanted) {
+        hasWork = true;
+        boolean concernsLogs = wanted.stream()
+                .anyMatch(one -> Subscribed.readsLogs(one.options) || readsLogs(table.get(one.options.name())));
+        if (concernsLogs) {
+            supplies.log.update(); // the older subscriptions begin earlier in a new home
+        }
+        Map<Long, List<Long>> starts = new HashMap<>();
+        List<CompletableFuture<Entered>> entered = wanted.stream()
+                .map(one -> one.ends.thenApply(ends -> enter(one.options, ends, starts)))
+                .toList();
+        if (concernsLogs) {
+            supplies.log.follow(starts);
+            Map<Long, List<Long>> positions = supplies.log.positions();
+            entered.forEach(one -> one.thenAccept(its -> its.subscribed.reached(positions)));
+        }
+        // Both continue in later tasks, when the subscriptions are active.
+        CompletableFuture<Void> ready = CompletableFuture.allOf(saves.save(), announced(starts.keySet()));
+        return entered.stream()
+                .map(one -> one.thenCompose(its -> activate(its, ready)))
+                .toList();
+    }
+
+    private static boolean readsLogs(@Nullable Subscribed subscribed) {
+        return subscribed != null && subscribed.readsLogs();
+    }
+
+    /** @param starts gets the offsets at which the subscription begins to read logs */
+    private Entered enter(Subscription options, Map<Long, List<Long>> ends, Map<Long, List<Long>> starts) {
+        Subscribed known = table.get(options.name());
+        Subscribed subscribed = known == null ? new Subscribed(options, System.currentTimeMillis()) : known;
+        if (known == null) {
+            if (subscribed.isShared()) { // it gets queue groups
+                resources
+                        .node()
+                        .access()
+                        .checkToStore(
+                                client.context(),
+                                "Subscribe",
+                                Need.subject(
+                                        Action.ACTION_CONSUME,
+                                        options.filters().get(0).toString()));
+            }
+            subscribed.page = table.pageFor(options, resources.image().supports(FeatureLevel.THIRD));
+            add(subscribed, true);
+        }
+        if (Subscribed.readsLogs(options) && !readsLogs(known)) {
+            subscribed.sinceMs = System.currentTimeMillis();
+            subscribed.starts = ends;
+            ends.forEach(starts::putIfAbsent);
+            supplies.log.subscribe(subscribed);
+        } else if (!Subscribed.readsLogs(options) && Subscribed.readsLogs(subscribed.options)) {
+            subscribed.lowered = new LoweredQos(
+                    subscribed.options.qos(), ends, resources.image().supports(FeatureLevel.THIRD));
+        }
+        table.pages.changed(subscribed.page);
+        subscribed.options = options;
+        return new Entered(subscribed, known == null, getsRetained(options, known == null));
+    }
+
+    private CompletableFuture<Runnable> activate(Entered entered, CompletableFuture<Void> ready) {
+        Subscribed subscribed = entered.subscribed;
+        Runnable sendRetained = entered.getsRetained ? prepareRetained(subscribed) : NOTHING;
+        subscribed.isActive = true;
+        return CompletableFuture.allOf(entered.isNew ? joinShare(subscribed) : DONE, ready)
+                .thenApply(ok -> {
+                    subscribed.isConfirmed = true;
+                    return sendRetained;
+                });
+    }
+
+    private Runnable prepareRetained(Subscribed subscribed) {
+        Runnable scan = supplies.retained.add(subscribed, null);
+        return () -> {
+            status.sendRetained(subscribed);
+            scan.run();
+        };
+    }
+
+    private static boolean getsRetained(Subscription options, boolean isNew) {
+        return options.group() == null
+                && switch (options.sendRetained()) {
+                    case ALWAYS -> true;
+                    case IF_NEW -> isNew;
+                    case NEVER -> false;
+                };
+    }
+
+    private void add(Subscribed subscribed, boolean isNew) {
+        live.subscribe(subscribed);
+        if (subscribed.isShared()) {
+            subscribed.members = subscribed.filters.stream()
+                    .map(filter -> new ShareMember(resources, client, subscribed, filter, supplies.shared, isNew))
+                    .toList();
+        }
+        table.add(subscribed);
+        status.added(subscribed);
+    }
+
+    /** A failure removes the subscription again. */
+    private CompletableFuture<Void> joinShare(Subscribed subscribed) {
+        if (!subscribed.isShared()) {
+            return DONE;
+        }
+        return DONE.thenComposeAsync(ok -> allOf(subscribed.members.stream().map(ShareMember::join)), client.thread())
+                .whenCompleteAsync(
+                        (ok, failure) -> {
+                            if (failure != null && subscribed.isActive) {
+                                removeAll(List.of(subscribed.name()));
+                            }
+                        },
+                        client.thread());
+    }
+
+    /** Each result says whether the session had a subscription of that name. Deliveries that have begun are completed. */
+    public List<CompletableFuture<Boolean>> unsubscribe(List<String> names) {
+        CompletableFuture<List<Boolean>> removed =
+                inOrder(DONE, () -> removeAll(names)).thenCompose(stored -> stored);
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> removed.thenApply(existed -> existed.get(i)))
+                .toList();
+    }
+
+    private CompletableFuture<List<Boolean>> removeAll(List<String> names) {
+        List<Boolean> existed = new ArrayList<>();
+        boolean concernsLogs = false;
+        for (String name : names) {
+            Subscribed subscribed = table.get(name);
+            existed.add(subscribed != null);
+            if (subscribed != null) {
+                if (readsLogs(subscribed)) {
+                    concernsLogs = true;
+                    supplies.log.unsubscribe(subscribed);
+                }
+                table.remove(subscribed);
+                subscribed.close();
+                supplies.retained.remove(subscribed);
+            }
+        }
+        if (concernsLogs) {
+            supplies.log.follow(Map.of());
+        }
+        proceed();
+        return (existed.contains(true) ? saves.save() : DONE).thenApply(ok -> existed);
+    }
+
+    /**
+     * Takes the client's answer to a delivery. {@link SessionListener#release} follows {@link Answer#RECEIVED}.
+     *
+     * @return false if no delivery has this packet id; the answer then has no effect
+     * @throws Refusal INVALID_REQUEST if the answer does not fit the QoS or the step of the delivery
+     */
+    public boolean answered(int packetId, Answer answer) {
+        return !isClosed && outflow.answered(packetId, answer);
+    }
+
+    public int subscriptions() {
+        return table.all().size();
+    }
+
+    private DeliveryProgress progress() {
+        Map<Long, List<Long>> positions = supplies.log.positions();
+        DeliveryProgress.Builder progress = DeliveryProgress.newBuilder().addAllPositions(Offsets.toStored(positions));
+        flights.addTo(progress);
+        supplies.retained.addTo(progress, table.pages.of(0));
+        return progress.build();
+    }
+
+    private List<ShareMember> members() {
+        return table.shared().stream()
+                .flatMap(subscribed -> subscribed.members.stream())
+                .toList();
+    }
+
+    /** Any thread. */
+    void tick() {
+        ifWorking(() -> {
+            supplies.log.tick();
+            members().forEach(ShareMember::tick);
+            releases.tick();
+            if (live.isRunning()) {
+                status.tick();
+            }
+            saves.tick();
+        });
+    }
+
+    /** Its live subscriptions end the connection when the credentials expire. */
+    @Override
+    public void checkCredentials() {}
+
+    /** Decides again which topics the session reads. Any thread. */
+    @Override
+    public void checkAgain() {
+        ifWorking(() -> {
+            supplies.log.update();
+            members().forEach(ShareMember::update);
+        });
+    }
+
+    /** Empty if it has reached the offsets, or stores its progress. Any thread. */
+    CompletableFuture<Optional<SlowSession>> ifSlow(Map<Long, List<Long>> goals) {
+        if (isPersistent || !hasWork) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> Optional.of(supplies.log)
+                        .filter(log -> log.isBehind(goals))
+                        .map(log -> SlowSession.newBuilder()
+                                .setClientId(client.id())
+                                .addAllFilters(log.filters().stream()
+                                        .map(Object::toString)
+                                        .toList())
+                                .addAllPositions(Offsets.toStored(Maps.filterKeys(log.positions(), goals::containsKey)))
+                                .build()),
+                client.thread());
+    }
+
+    private void ifWorking(Runnable step) {
+        if (hasWork) {
+            client.thread().execute(() -> {
+                if (isResumed && !isClosed) {
+                    step.run();
+                }
+            });
+        }
+    }
+
+    /** Completes when the last progress is stored, or cannot be. It never fails. */
+    public CompletableFuture<Void> close() {
+        if (isClosed) {
+            return DONE;
+        }
+        isClosed = true;
+        onClosed.accept(this);
+        table.all().forEach(Subscribed::close);
+        supplies.stop();
+        outflow.stop();
+        return isResumed ? saves.save().exceptionally(failure -> null) : DONE;
+    }
+}

@@ -1,0 +1,192 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.queue.feed.LeasedMessage;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.Start;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** One session as a consumer in the queue groups of one filter of a shared subscription. Only on its thread, except {@link #follows}. */
+final class ShareMember {
+    private final Resources resources;
+    private final Client client;
+    private final Subscribed subscribed;
+    private final SharedGroups.Share share;
+    private final SharedInbox inbox;
+    private final FollowedTopics topics;
+
+    /** By the id of the topic. */
+    private final Map<Long, CompletableFuture<QueueConsumer>> consumers = new HashMap<>(2);
+
+    /** Where a group begins that this member has to create. */
+    private Start start;
+
+    private boolean isIncomplete;
+    private boolean isClosed;
+
+    ShareMember(
+            Resources resources,
+            Client client,
+            Subscribed subscribed,
+            SubjectFilter filter,
+            SharedInbox inbox,
+            boolean isNew) {
+        this.resources = resources;
+        this.client = client;
+        this.subscribed = subscribed;
+        this.inbox = inbox;
+        share = SharedGroups.Share.of(subscribed.options, filter);
+        topics = new FollowedTopics(resources.node(), client.context(), List.of(filter), false);
+        start = isNew ? Logs.LATEST : Logs.since(subscribed.sinceMs);
+    }
+
+    /** Whether a queue group delivers this live message too. */
+    boolean follows(LiveMessage message) {
+        if (!share.filter().matches(message.subject()) || !topics.follows(message)) {
+            return false;
+        }
+        TopicRow home = resources.image().topic(Objects.requireNonNull(message.home()));
+        return home == null || SharedGroups.mayHaveGroups(home);
+    }
+
+    /**
+     * Joins the groups in the topics that the metadata have now. {@link #tick} repeats what has failed.
+     *
+     * @throws Refusal if the user has lost the permission for a home by name
+     */
+    CompletableFuture<Void> join() {
+        Map<Long, TopicRow> now = isClosed ? Map.of() : topics.update(resources.image());
+        isIncomplete = false;
+        now.forEach((id, topic) -> {
+            if (!consumers.containsKey(id) && SharedGroups.mayHaveGroups(topic)) {
+                join(topic);
+            }
+        });
+        if (start.hasLatest()) {
+            start = Logs.since(subscribed.sinceMs);
+        }
+        return CompletableFuture.allOf(consumers.values().toArray(CompletableFuture[]::new));
+    }
+
+    private void join(TopicRow topic) {
+        ConsumerTerms terms = new ConsumerTerms(client.id(), false, 0, List.of(inbox.credit));
+        CompletableFuture<QueueConsumer> consumer = resources
+                .shares()
+                .join(
+                        topic,
+                        share,
+                        start,
+                        terms,
+                        new Receiver(topic),
+                        client.listener().connection());
+        consumers.put(topic.getTopicId(), consumer);
+        consumer.whenCompleteAsync(
+                (joined, failure) -> {
+                    if (failure != null) {
+                        lost(topic);
+                    }
+                },
+                client.thread());
+    }
+
+    private void lost(TopicRow topic) {
+        consumers.remove(topic.getTopicId());
+        isIncomplete = true;
+    }
+
+    void update() {
+        try {
+            join();
+        } catch (Refusal refusal) {
+            client.fail(refusal);
+        }
+    }
+
+    void tick() {
+        if (isIncomplete) {
+            update();
+        }
+    }
+
+    /** The messages that the client has got stay leased until it acknowledges them. */
+    void close() {
+        isClosed = true;
+        consumers.values().forEach(consumer -> consumer.thenAccept(QueueConsumer::cancel));
+        inbox.giveBack(subscribed);
+    }
+
+    private final class Receiver implements MessageReceiver {
+        private final TopicRow topic;
+
+        Receiver(TopicRow topic) {
+            this.topic = topic;
+        }
+
+        @Override
+        public CompletableFuture<?> receive(List<HeldMessage> held) {
+            List<SharedInbox.Leased> messages = new ArrayList<>();
+            for (HeldMessage one : held) {
+                LeasedMessage lease = (LeasedMessage) one;
+                Record record = lease.takeRecord();
+                Subject subject = LoggedMessage.subject(topic.getName(), record);
+                LiveMessage message = subject == null ? null : LoggedMessage.message(topic.getName(), subject, record);
+                if (message == null
+                        || LoggedMessage.qos(message.record()) == Qos.AT_MOST_ONCE
+                        || !subscribed.matches(message.subject())) {
+                    lease.settle(HeldMessage.Verdict.ACCEPT);
+                } else {
+                    messages.add(new SharedInbox.Leased(subscribed, message, lease));
+                }
+            }
+            // A record can be here before the claim that let it in.
+            boolean isKnown = messages.stream().allMatch(this::isPermitted);
+            CompletableFuture<Void> known = isKnown
+                    ? CompletableFuture.completedFuture(null)
+                    : resources.refresh().refreshed().thenRunAsync(ShareMember.this::update, client.thread());
+            return known.handleAsync((ok, failure) -> take(messages, failure == null), client.thread())
+                    .thenCompose(taken -> taken);
+        }
+
+        private boolean isPermitted(SharedInbox.Leased one) {
+            return topics.has(
+                    topic.getTopicId(), one.message(), one.message().record().timestampMs());
+        }
+
+        private CompletableFuture<Void> take(List<SharedInbox.Leased> messages, boolean knowsClaims) {
+            List<SharedInbox.Leased> permitted = new ArrayList<>();
+            for (SharedInbox.Leased one : messages) {
+                if (isClosed || !knowsClaims) {
+                    one.lease().giveBack();
+                } else if (isPermitted(one)) {
+                    permitted.add(one);
+                } else {
+                    one.lease().settle(HeldMessage.Verdict.ACCEPT);
+                }
+            }
+            return inbox.add(permitted);
+        }
+
+        /** An operator may have deleted the group. The next one does not repeat the old messages. */
+        @Override
+        public void ended(Refusal cause) {
+            client.thread().execute(() -> {
+                start = Logs.since(System.currentTimeMillis());
+                lost(topic);
+            });
+        }
+    }
+}

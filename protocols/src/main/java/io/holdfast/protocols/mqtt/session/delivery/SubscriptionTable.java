@@ -1,0 +1,163 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.StoredSubscription;
+import io.holdfast.protocols.mqtt.session.client.Subscription;
+import io.holdfast.subject.FilterMap;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.ErrorReason;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of one session, by name and by subject. Only on the thread of the session, except {@link #matching}. */
+final class SubscriptionTable {
+    /** Of their stored form, without their starts. The router limits their number. */
+    static final int BYTES_MAX = 24 << 20;
+
+    /** Of a session with only one page. */
+    static final int UNPAGED_MAX = 1_000;
+
+    private static final int UNPAGED_BYTES_MAX = 128 << 10;
+
+    /** To find the overlaps of a wildcard can take a step for each filter. With more filters, each message searches for its matches. */
+    private static final int COMPARED_MAX = 1_000;
+
+    final SubscriptionPages pages = new SubscriptionPages();
+
+    private final Map<String, Subscribed> byName = new LinkedHashMap<>(2);
+
+    /** Without the shared ones: each of those gives a copy of its own. */
+    private final FilterMap<List<Subscribed>> byFilter = new FilterMap<>();
+
+    private final Set<Subscribed> shared = new LinkedHashSet<>(0);
+    private int bytes;
+    private volatile boolean hasUnknownOverlaps;
+
+    @Nullable
+    Subscribed get(String name) {
+        return byName.get(name);
+    }
+
+    Collection<Subscribed> all() {
+        return byName.values();
+    }
+
+    Collection<Subscribed> shared() {
+        return shared;
+    }
+
+    /**
+     * The page for a further subscription.
+     *
+     * @param hasPages whether the cluster can store more than page 0
+     * @throws Refusal QUOTA_EXCEEDED if it does not fit
+     */
+    int pageFor(Subscription options, boolean hasPages) {
+        int needed = bytes + bytes(options);
+        if (!hasPages && (byName.size() >= UNPAGED_MAX || needed > UNPAGED_BYTES_MAX)) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                    "end other subscriptions, or raise the feature level to 3: a session can have " + UNPAGED_MAX
+                            + ", with filters of " + UNPAGED_BYTES_MAX + " bytes together");
+        }
+        if (needed > BYTES_MAX) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                    "end other subscriptions, or use wildcards: the filters of a session can have " + BYTES_MAX
+                            + " bytes together");
+        }
+        return hasPages ? pages.withRoom() : 0;
+    }
+
+    private static int bytes(Subscription options) {
+        StoredSubscription stored = Subscribed.toStored(options);
+        return stored.toBuilder()
+                .clearQos()
+                .clearNoLocal()
+                .clearRetainAsPublished()
+                .clearId()
+                .build()
+                .getSerializedSize();
+    }
+
+    void add(Subscribed added) {
+        byName.put(added.name(), added);
+        int size = bytes(added.options);
+        bytes += size;
+        pages.add(added, size);
+        if (added.isShared()) {
+            shared.add(added);
+        } else {
+            added.filters.forEach(filter -> markOverlaps(added, filter));
+            for (SubjectFilter filter : added.filters) {
+                byFilter.put(
+                        filter,
+                        Stream.concat(of(filter).stream(), Stream.of(added)).toList());
+            }
+        }
+    }
+
+    private void markOverlaps(Subscribed added, SubjectFilter filter) {
+        if (byName.size() > COMPARED_MAX) {
+            hasUnknownOverlaps = true;
+            return;
+        }
+        byFilter.forEachOverlap(filter, (other, subscriptions) -> {
+            added.isOverlapped = true;
+            subscriptions.forEach(one -> one.isOverlapped = true);
+        });
+    }
+
+    /** Whether a message of this subscription may match another one too. Any thread. */
+    boolean mayOverlap(Subscribed subscribed) {
+        return subscribed.isOverlapped || (hasUnknownOverlaps && !subscribed.isShared());
+    }
+
+    private List<Subscribed> of(SubjectFilter filter) {
+        return Objects.requireNonNullElse(byFilter.get(filter), List.of());
+    }
+
+    void remove(Subscribed removed) {
+        byName.remove(removed.name());
+        int size = bytes(removed.options);
+        bytes -= size;
+        pages.remove(removed, size);
+        shared.remove(removed);
+        for (SubjectFilter filter : removed.filters) {
+            List<Subscribed> rest =
+                    of(filter).stream().filter(one -> !one.equals(removed)).toList();
+            if (rest.isEmpty()) {
+                byFilter.remove(filter);
+            } else {
+                byFilter.put(filter, rest);
+            }
+        }
+    }
+
+    /**
+     * The subscriptions that match and are not shared, always in the same order.
+     *
+     * @param isWanted gets each of them with its filter that matches
+     */
+    List<Subscribed> matching(Subject subject, BiPredicate<Subscribed, SubjectFilter> isWanted) {
+        List<Subscribed> found = new ArrayList<>(1);
+        byFilter.forEachMatch(subject, (filter, subscriptions) -> {
+            for (Subscribed one : subscriptions) {
+                if (!one.hides(subject) && isWanted.test(one, filter)) {
+                    found.add(one);
+                }
+            }
+        });
+        return found;
+    }
+}

@@ -1,0 +1,230 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.follow.Follower;
+import io.holdfast.node.log.follow.HomeReads;
+import io.holdfast.node.subject.service.HomeOrder;
+import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.ReadRequest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where one session is in one topic. It reads from the node's {@link TopicTail}, and from the log only while it is behind that. Only on
+ * the thread of the session.
+ */
+final class TopicCursor implements Follower.Source {
+    /** Of one read by the API. */
+    private static final int FILTERS_MAX = 100;
+
+    private final Logs logs;
+    private final TopicTail tail;
+    private final TailReaders.Reader reader;
+    private final Executor thread;
+    private final Pages pages;
+    private final Map<Integer, Long> next = new TreeMap<>();
+
+    /** By partition: the last sleep at the tail, which says how far the session can skip. */
+    private final Map<Integer, CompletableFuture<Long>> sleeps = new HashMap<>(2);
+
+    /** By partition: the last wait at the log. */
+    private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>(2);
+
+    private TopicRow topic;
+
+    /** What takes the messages. */
+    interface Pages {
+        ReadAhead readAhead();
+
+        /** Completes with the messages that the session may get. */
+        CompletableFuture<List<LoggedMessage>> permitted(List<LoggedMessage> messages);
+
+        HomeOrder order();
+
+        void take(List<LoggedMessage> messages, PageMemory memory);
+
+        /** Retention has deleted records before the session has read them. */
+        void missed(long records);
+    }
+
+    TopicCursor(TopicRow topic, TopicTail tail, Logs logs, TailReaders.Reader reader, Executor thread, Pages pages) {
+        this.topic = topic;
+        this.tail = tail;
+        this.logs = logs;
+        this.reader = reader;
+        this.thread = thread;
+        this.pages = pages;
+    }
+
+    /** Whether it knows its offsets. */
+    boolean hasBegun() {
+        return !next.isEmpty();
+    }
+
+    /** @param offsets by partition. Further partitions were added later, and begin at their first record */
+    void begin(List<Long> offsets, Follower follower) {
+        for (int partition = next.size(); partition < topic.getAssignmentsCount(); partition++) {
+            next.put(partition, partition < offsets.size() ? offsets.get(partition) : 0);
+            follower.add(this, partition);
+        }
+    }
+
+    void update(TopicRow now, Follower follower) {
+        topic = now;
+        if (hasBegun()) {
+            begin(List.of(), follower);
+        }
+    }
+
+    /** Moves past the records that have not woken the session. */
+    void catchUp() {
+        for (int partition : sleeps.keySet()) {
+            PartitionTail ofPartition = tail.partition(partition);
+            next.merge(partition, ofPartition == null ? 0 : ofPartition.passed(reader), Math::max);
+        }
+    }
+
+    @Override
+    public Map<Integer, Long> next() {
+        return next;
+    }
+
+    @Override
+    public Follower.@Nullable Parent parent(int partition) {
+        return Follower.Parent.of(topic, partition);
+    }
+
+    @Override
+    public CompletableFuture<Follower.Page> page(int partition, long offset) {
+        CompletableFuture<Long> sleep = sleeps.remove(partition);
+        long from = sleep == null ? offset : Math.max(offset, sleep.getNow(offset));
+        next.put(partition, from);
+        return read(partition, from).thenCompose(read -> sendable(partition, read.content(), read.memory()));
+    }
+
+    private CompletableFuture<Follower.Page> sendable(int partition, LogPage read, PageMemory memory) {
+        return pages.permitted(read.messages())
+                .thenCompose(messages -> inOrder(partition, new LogPage(messages, read.nextOffset(), read.endOffset())))
+                .thenApply(page -> new Follower.Page(
+                        page.nextOffset(),
+                        page.endOffset(),
+                        page.messages().isEmpty()
+                                ? null
+                                : () -> {
+                                    next.put(partition, page.nextOffset());
+                                    pages.take(page.messages(), memory);
+                                },
+                        memory::closeUnlessSending))
+                .whenComplete((page, failure) -> {
+                    if (failure != null) {
+                        memory.close();
+                    }
+                });
+    }
+
+    /** Ends a page before the first message that must wait for another log. */
+    private CompletableFuture<LogPage> inOrder(int partition, LogPage page) {
+        List<HomeOrder.Unsent> records = page.messages().stream()
+                .map(one -> new HomeOrder.Unsent(one.offset(), one.message().subject(), one.appendMs()))
+                .toList();
+        return pages.order()
+                .sendable(GroupId.ofPartition(topic.getTopicId(), partition), records, page.endOffset())
+                .thenApply(count -> {
+                    if (count == records.size()) {
+                        return page;
+                    }
+                    long held = records.get(count).offset();
+                    return new LogPage(page.messages().subList(0, count), held, held);
+                });
+    }
+
+    /** Completes on the thread of the session. */
+    private CompletableFuture<ReadAhead.Page<LogPage>> read(int partition, long offset) {
+        long[] version = new long[1];
+        CompletableFuture<ReadAhead.Page<LogPage>> read = pages.readAhead()
+                .read(
+                        () -> readOnce(partition, offset, used -> version[0] = used),
+                        LogPage::contents,
+                        LogPage::shortened);
+        return read.isDone()
+                ? read
+                : read.thenComposeAsync(
+                        page -> {
+                            if (version[0] >= reader.version()) {
+                                return CompletableFuture.completedFuture(page);
+                            }
+                            // A late read with the old filters would pass over the first messages of a new
+                            // subscription.
+                            page.memory().close();
+                            return read(partition, offset);
+                        },
+                        thread);
+    }
+
+    /** @param validUntil gets the last version of the filters for which the page is complete */
+    private CompletableFuture<LogPage> readOnce(int partition, long offset, LongConsumer validUntil) {
+        LogPage.Limit limit = pages.readAhead().limit();
+        PartitionTail ofPartition = tail.partition(partition);
+        LogPage recent = ofPartition == null ? null : ofPartition.read(reader, offset, limit);
+        validUntil.accept(recent == null && reader.filters().size() > FILTERS_MAX ? Long.MAX_VALUE : reader.version());
+        if (recent != null) {
+            return CompletableFuture.completedFuture(recent);
+        }
+        Set<SubjectFilter> filters = reader.filters();
+        ReadRequest.Builder request = Logs.request(topic, partition, offset)
+                .setRecordsMax(limit.messages())
+                .setBytesMax(limit.bytes());
+        if (filters.size() <= FILTERS_MAX) {
+            filters.forEach(filter -> request.addSubjects(filter.toString()));
+        }
+        return logs.page(topic, request.build());
+    }
+
+    @Override
+    public CompletableFuture<Long> earliest(int partition) {
+        return logs.reads().earliest(HomeReads.partition(topic, partition));
+    }
+
+    @Override
+    public CompletableFuture<Void> readable(int partition, long offset) {
+        CompletableFuture<Void> released =
+                pages.order().released(GroupId.ofPartition(topic.getTopicId(), partition), offset);
+        if (released != null) {
+            return released;
+        }
+        PartitionTail ofPartition = tail.partition(partition);
+        CompletableFuture<Long> sleep = ofPartition == null ? null : ofPartition.sleep(reader, offset);
+        if (sleep != null) {
+            sleeps.put(partition, sleep);
+            return sleep.thenAccept(woken -> {});
+        }
+        CompletableFuture<Void> wait = logs.readable(topic, partition, offset);
+        waits.put(partition, wait);
+        return wait;
+    }
+
+    @Override
+    public void sendDeleted(int partition, long fromOffset, long untilOffset) {
+        pages.missed(untilOffset - fromOffset);
+    }
+
+    /** Its offsets stay. */
+    void stop() {
+        catchUp();
+        for (int partition : sleeps.keySet()) {
+            PartitionTail ofPartition = tail.partition(partition);
+            if (ofPartition != null) {
+                ofPartition.forget(reader);
+            }
+        }
+        waits.values().forEach(wait -> wait.cancel(false));
+    }
+}

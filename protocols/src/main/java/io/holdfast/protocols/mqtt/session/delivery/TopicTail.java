@@ -1,0 +1,163 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.follow.Follower;
+import io.holdfast.node.log.follow.HomeReads;
+import io.holdfast.v1.StoredRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the new records of one topic, once for all sessions of this node. Its state belongs to its tasks. Any thread. */
+final class TopicTail implements Follower.Source {
+    private static final int READS_MAX = 8;
+    private static final int READ_BYTES = 256 << 10;
+
+    /** A message is kept for this many ticks, and for at most twice as many. */
+    private static final int KEPT_TICKS = 5;
+
+    private final Logs logs;
+    private final TailReaders readers;
+    private final MemoryShare memory;
+    private final Executor inOrder;
+    private final Map<Integer, PartitionTail> partitions = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> next = new HashMap<>();
+    private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>();
+    private Map<Integer, Long> nextAtLastTrim = Map.of();
+    private TopicRow topic;
+
+    /** Null while the ends of the partitions are unknown. */
+    private @Nullable Follower follower;
+
+    private boolean isLookingUp;
+    private boolean isClosed;
+    private int ticks;
+
+    TopicTail(TopicRow topic, Logs logs, TailReaders readers, MemoryShare memory, Executor executor) {
+        this.topic = topic;
+        this.logs = logs;
+        this.readers = readers;
+        this.memory = memory;
+        inOrder = MoreExecutors.newSequentialExecutor(executor);
+    }
+
+    /** Null while the partition is not read. */
+    @Nullable
+    PartitionTail partition(int partition) {
+        return partitions.get(partition);
+    }
+
+    /** Begins to read, also after a failure, and finds added partitions. Call it once per tick. */
+    void tick(TopicRow now) {
+        inOrder.execute(() -> {
+            topic = now;
+            if (follower != null) {
+                addPartitions(follower, List.of());
+                trimIfDue();
+            } else if (!isLookingUp && !isClosed) {
+                lookUp();
+            }
+        });
+    }
+
+    private void lookUp() {
+        isLookingUp = true;
+        logs.ends(topic.getTopicId())
+                .whenCompleteAsync(
+                        (ends, failure) -> {
+                            isLookingUp = false;
+                            if (failure == null && !isClosed) {
+                                follower = new Follower(READS_MAX, () -> true, why -> stop(), inOrder, logs.timer());
+                                addPartitions(follower, ends);
+                            }
+                        },
+                        inOrder);
+    }
+
+    private void addPartitions(Follower to, List<Long> offsets) {
+        for (int partition = next.size(); partition < topic.getAssignmentsCount(); partition++) {
+            long offset = partition < offsets.size() ? offsets.get(partition) : 0;
+            next.put(partition, offset);
+            partitions.put(partition, new PartitionTail(offset, readers, memory));
+            to.add(this, partition);
+        }
+        to.resume();
+    }
+
+    private void trimIfDue() {
+        if (++ticks % KEPT_TICKS == 0) {
+            partitions.forEach((partition, tail) -> tail.trim(nextAtLastTrim.getOrDefault(partition, 0L)));
+            nextAtLastTrim = Map.copyOf(next);
+        }
+    }
+
+    @Override
+    public Map<Integer, Long> next() {
+        return next;
+    }
+
+    @Override
+    public Follower.@Nullable Parent parent(int partition) {
+        return Follower.Parent.of(topic, partition);
+    }
+
+    @Override
+    public CompletableFuture<Follower.Page> page(int partition, long offset) {
+        return logs.reads()
+                .follow(Logs.request(topic, partition, offset)
+                        .setBytesMax(READ_BYTES)
+                        .build())
+                .thenApply(response -> new Follower.Page(
+                        response.getNextOffset(),
+                        response.getHighWatermark(),
+                        () -> append(partition, response.getRecordsList(), response.getNextOffset())));
+    }
+
+    private void append(int partition, List<StoredRecord> records, long untilOffset) {
+        next.put(partition, untilOffset);
+        Objects.requireNonNull(partitions.get(partition)).append(topic, records, untilOffset);
+    }
+
+    @Override
+    public CompletableFuture<Long> earliest(int partition) {
+        return logs.reads().earliest(HomeReads.partition(topic, partition));
+    }
+
+    @Override
+    public CompletableFuture<Void> readable(int partition, long offset) {
+        CompletableFuture<Void> readable = logs.readable(topic, partition, offset);
+        waits.put(partition, readable);
+        return readable;
+    }
+
+    @Override
+    public void sendDeleted(int partition, long fromOffset, long untilOffset) {
+        append(partition, List.of(), untilOffset);
+    }
+
+    /** The sessions read for themselves then, and meet the failure only if it concerns them. */
+    private void stop() {
+        if (follower != null) {
+            follower.stop();
+            follower = null;
+        }
+        waits.values().forEach(wait -> wait.cancel(false));
+        partitions.values().forEach(PartitionTail::close);
+        partitions.clear();
+        next.clear();
+    }
+
+    void close() {
+        inOrder.execute(() -> {
+            isClosed = true;
+            stop();
+        });
+    }
+}

@@ -1,0 +1,139 @@
+package io.holdfast.protocols.mqtt.session.publish;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.SessionMessage;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.live.LiveBus;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.live.LiveMessage.Origin;
+import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.protocols.mqtt.retained.RetainedMessages.Turn;
+import io.holdfast.protocols.mqtt.session.client.Publication;
+import io.holdfast.protocols.mqtt.session.client.PublishMarks;
+import io.holdfast.protocols.mqtt.session.store.MessageHomes;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.StoredAt;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Gives wills and messages of QoS 2 the same way as other messages, when the shard of their session publishes them. Any thread. */
+public final class OutboxHomes implements MessageHomes {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** The relay goes on after it, so a slow queue need not hold up the outbox. */
+    private static final Duration QUEUES_PATIENCE = Duration.ofSeconds(2);
+
+    private final NodeContext node;
+    private final Publishing publishing;
+    private final LiveBus bus;
+
+    public OutboxHomes(NodeContext node, Publishing publishing, LiveBus bus) {
+        this.node = node;
+        this.publishing = publishing;
+        this.bus = bus;
+    }
+
+    @Override
+    public Record record(String clientId, Publication publication) {
+        return RecordConversion.toApi(PublishMarks.toStored(publication, clientId));
+    }
+
+    /** A will is checked again and retained here. {@link Publisher} has done both for any other message. */
+    @Override
+    public CompletableFuture<@Nullable TopicRow> home(SessionMessage message) {
+        Subject subject = Subject.parse(message.getRecord().getSubject());
+        if (!message.hasWillUser()) {
+            return topic(subject, message.getQos());
+        }
+        LogRecord stored = stored(message);
+        boolean mayStore = publishing.check(contextOf(message.getWillUser()), subject, stored, message.getRetain());
+        CompletableFuture<Void> retained = message.getRetain() ? retainWill(subject, stored, message.getEpoch()) : DONE;
+        return retained.thenCompose(ok -> topic(subject, mayStore ? message.getQos() : 0));
+    }
+
+    private CompletableFuture<@Nullable TopicRow> topic(Subject subject, int qos) {
+        if (qos > 0) {
+            return publishing.topicOf(subject).<@Nullable TopicRow>thenApply(topic -> topic);
+        }
+        Home home = node.state().image().homes().of(subject);
+        return CompletableFuture.<@Nullable TopicRow>completedFuture(home == null ? null : home.topic());
+    }
+
+    private RequestContext contextOf(String user) {
+        Caller caller = user.isEmpty() ? Caller.ANONYMOUS : Caller.proven(Principal.ofUser(user));
+        return new RequestContext(
+                caller, "", node.ownRequest().callerDeadlineNanos(), false, false, new CompletableFuture<>());
+    }
+
+    /** A will for which there is no room is still published. */
+    private CompletableFuture<Void> retainWill(Subject subject, LogRecord stored, long epoch) {
+        String clientId = Objects.requireNonNullElse(PublishMarks.clientId(stored), "");
+        return publishing
+                .retain(subject, stored, new Turn(clientId, epoch, Long.MAX_VALUE, stored.timestampMs()))
+                .exceptionally(failure -> {
+                    Refusal refusal = Errors.refusal(failure);
+                    return switch (refusal.reason()) {
+                        case ERROR_REASON_QUOTA_EXCEEDED, ERROR_REASON_DISK_FULL, ERROR_REASON_RECORD_TOO_LARGE ->
+                            publishing.lost(refusal);
+                        default -> throw refusal;
+                    };
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> published(SessionMessage message, @Nullable StoredAt at) {
+        LogRecord stored = stored(message);
+        LiveMessage live = new LiveMessage(
+                Subject.parse(message.getRecord().getSubject()),
+                RecordSubjects.replyTo(stored.headers()),
+                RecordSubjects.without(stored),
+                at == null ? null : at.getTopic(),
+                Origin.PUBLISHER);
+        CompletableFuture<Void> delivered = deliver(live, at);
+        boolean isRelayed = at != null && node.state().image().supports(FeatureLevel.THIRD);
+        return isRelayed || !publishing.queues().want(live)
+                ? delivered
+                : CompletableFuture.allOf(delivered, publishing.queues().open().send(live));
+    }
+
+    /** It waits for the other nodes, because the client's next message can reach them by another link. */
+    private CompletableFuture<Void> deliver(LiveMessage live, @Nullable StoredAt at) {
+        MetadataImage image = node.state().image();
+        if (!image.supports(FeatureLevel.THIRD)) {
+            bus.publish(live, null);
+            return DONE;
+        }
+        TopicRow topic = at != null && at.hasOffset() ? image.topic(at.getTopic()) : null;
+        LiveMessage placed = at == null || topic == null
+                ? live
+                : live.at(new LogPlace(topic.getTopicId(), at.getPartition(), at.getOffset()));
+        return bus.publish(placed, null) ? bus.delivered() : DONE;
+    }
+
+    @Override
+    public CompletableFuture<Void> queued(GroupId partition) {
+        return publishing
+                .queues()
+                .relayed(node.ownRequest().withDeadline(QUEUES_PATIENCE), partition)
+                .exceptionally(late -> null);
+    }
+
+    private static LogRecord stored(SessionMessage message) {
+        return RecordConversion.toLog(message.getRecord(), System.currentTimeMillis());
+    }
+}

@@ -1,0 +1,82 @@
+package io.holdfast.protocols.mqtt.session.store;
+
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.session.SessionParts;
+import io.holdfast.internal.v1.EndedClaim;
+import io.holdfast.internal.v1.ExportedClaim;
+import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.internal.v1.MetadataResult;
+import io.holdfast.internal.v1.SessionBackup;
+import io.holdfast.internal.v1.SessionRow;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.internal.v1.UpdateTopicCommand;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.service.HomeSubjects;
+import io.holdfast.subject.SubjectFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Takes the ended claims of topics through a backup, with the sessions that need them to find their messages. Any thread. */
+final class ExportedClaims {
+    private ExportedClaims() {}
+
+    static List<ExportedClaim> of(SessionRow row, MetadataImage image) {
+        return SessionParts.subscriptions(row).getSubscriptionsList().stream()
+                .flatMap(subscription -> subscription.getFiltersList().stream()
+                        .flatMap(filter -> image.homes().former().overlapping(SubjectFilter.parse(filter)).stream())
+                        .filter(former -> former.endedMs() + HomeSubjects.CLOCK_MARGIN_MS > subscription.getSinceMs()))
+                .distinct()
+                .map(former -> ExportedClaim.newBuilder()
+                        .setTopic(Objects.requireNonNull(image.topic(former.topicId()))
+                                .getName())
+                        .setClaim(EndedClaim.newBuilder()
+                                .setFilter(former.filter().toString())
+                                .setEndedMs(former.endedMs()))
+                        .build())
+                .toList();
+    }
+
+    /** Adds the claims to those of their topics that exist. */
+    static CompletableFuture<?> restore(NodeContext node, RequestContext context, List<SessionBackup> backups) {
+        Map<String, List<EndedClaim>> byTopic = backups.stream()
+                .flatMap(backup -> backup.getEndedClaimsList().stream())
+                .distinct()
+                .collect(Collectors.groupingBy(
+                        ExportedClaim::getTopic, Collectors.mapping(ExportedClaim::getClaim, Collectors.toList())));
+        List<CompletableFuture<Void>> updates = new ArrayList<>();
+        byTopic.forEach((name, claims) -> {
+            TopicRow topic = node.state().image().topic(name);
+            if (topic != null) {
+                updates.add(add(node, context, topic, claims));
+            }
+        });
+        return GrpcFutures.all(updates);
+    }
+
+    private static CompletableFuture<Void> add(
+            NodeContext node, RequestContext context, TopicRow topic, List<EndedClaim> claims) {
+        List<EndedClaim> missing = claims.stream()
+                .filter(claim -> !topic.getEndedClaimsList().contains(claim))
+                .toList();
+        if (missing.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        UpdateTopicCommand.Builder update = UpdateTopicCommand.newBuilder()
+                .setName(topic.getName())
+                .setConfig(topic.getConfig())
+                .setExpectedVersion(topic.getVersion())
+                .setRecordsClaims(true)
+                .addAllRestoredClaims(missing);
+        return node.metadata()
+                .submit(MetadataCommand.newBuilder().setUpdateTopic(update).build(), context.left())
+                .thenCompose(reply -> reply.getResult() == MetadataResult.METADATA_RESULT_VERSION_MISMATCH
+                        ? add(node, context, reply.getTopic(), claims)
+                        : CompletableFuture.completedFuture(null));
+    }
+}

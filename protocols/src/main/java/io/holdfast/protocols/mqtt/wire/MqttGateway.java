@@ -1,0 +1,51 @@
+package io.holdfast.protocols.mqtt.wire;
+
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.CommandGateway;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayMetrics;
+import io.holdfast.node.gateway.OpenConnections;
+import io.holdfast.node.gateway.WebSocketUse;
+import io.holdfast.protocols.mqtt.session.Sessions;
+import java.util.List;
+
+/** Serves clients that speak MQTT, on its own port and over WebSocket. */
+public final class MqttGateway implements CommandGateway {
+    private static final WebSocketUse WEB_SOCKET = new WebSocketUse(List.of("mqtt", "mqttv3.1"), false);
+
+    private final Shared shared;
+    private final OpenConnections<MqttConnection> connections;
+
+    /**
+     * What all connections share.
+     *
+     * @param packetBytesMax of a packet that a client sends. The core checks the exact limit of a message
+     */
+    record Shared(Sessions sessions, int packetBytesMax, GatewayMetrics metrics, SysValues sys) {}
+
+    public MqttGateway(GatewayContext gateway) {
+        GatewayMetrics metrics = gateway.newMetrics(Setting.LISTEN_MQTT_PORT.gateway());
+        shared = new Shared(
+                gateway.sessions(),
+                gateway.subjects().messageBytesMax(),
+                metrics,
+                new SysValues(gateway::version, metrics));
+        connections = new OpenConnections<>(shared.metrics().connections());
+    }
+
+    @Override
+    public CommandConnection.Protocol connected(CommandConnection connection) {
+        return connections.add(connection, new MqttConnection(connection, shared, connections::isDraining));
+    }
+
+    @Override
+    public WebSocketUse webSocket() {
+        return WEB_SOCKET;
+    }
+
+    @Override
+    public void drain() {
+        connections.drain(MqttConnection::drain);
+    }
+}

@@ -1,0 +1,101 @@
+package io.holdfast.protocols.mqtt.wire;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.protocols.mqtt.session.client.Answer;
+import io.holdfast.protocols.mqtt.wire.SentProperties.Place;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import java.util.concurrent.CompletableFuture;
+
+/** Handles the packets of a client that is connected. On the event loop. */
+final class MqttSession {
+    private static final int STEP_BYTES_BEFORE_V5 = 4;
+    private static final int DISCONNECT_BYTES_BEFORE_V5 = 2;
+
+    private final Peer peer;
+    private final Publishes publishes;
+    private final Subscribes subscribes;
+
+    MqttSession(Peer peer, boolean isBridge) {
+        this.peer = peer;
+        this.publishes = new Publishes(peer);
+        this.subscribes = new Subscribes(peer, isBridge);
+    }
+
+    /** Returns true, and pauses the connection, if the first packet must wait for changes of subscriptions. Acknowledgements never wait. */
+    boolean defers(ByteBuf arrived) {
+        int type = arrived.getUnsignedByte(arrived.readerIndex()) >> 4;
+        CompletableFuture<Void> turn = subscribes.turnOf(type);
+        if (turn.isDone() || (type >= MqttMessageType.PUBACK.value() && type <= MqttMessageType.PUBCOMP.value())) {
+            return false;
+        }
+        peer.connection.pauseUntil(turn);
+        return true;
+    }
+
+    /**
+     * @throws ProtocolError if the packet breaks a rule
+     * @throws Refusal if the core refuses a packet that has no answer
+     */
+    void handle(ByteBuf bytes) {
+        MqttMessage packet = Codec.decode(bytes, peer.replies.version());
+        MqttMessageType type = packet.fixedHeader().messageType();
+        switch (type) {
+            case PUBLISH -> publishes.publish((MqttPublishMessage) packet);
+            case PUBACK, PUBREC, PUBREL, PUBCOMP -> {
+                checkSizeBeforeV5(bytes, STEP_BYTES_BEFORE_V5);
+                step(type, (MqttPubReplyMessageVariableHeader) packet.variableHeader());
+            }
+            case SUBSCRIBE -> subscribes.subscribe((MqttSubscribeMessage) packet, bytes);
+            case UNSUBSCRIBE -> subscribes.unsubscribe((MqttUnsubscribeMessage) packet);
+            case PINGREQ -> peer.answers.after(peer.session.settled(), none -> peer.send(peer.replies.pong()));
+            case DISCONNECT -> {
+                checkSizeBeforeV5(bytes, DISCONNECT_BYTES_BEFORE_V5);
+                var header = (MqttReasonCodeAndPropertiesVariableHeader) packet.variableHeader();
+                peer.leave(header.reasonCode() != ReasonCode.SUCCESS.value, Place.DISCONNECT.read(header.properties()));
+            }
+            default -> throw ProtocolError.violation("the node expects no " + type);
+        }
+    }
+
+    /** The decoder reads a reason code in any version. */
+    private void checkSizeBeforeV5(ByteBuf bytes, int size) {
+        if (!peer.replies.isV5() && bytes.readableBytes() > size) {
+            throw ProtocolError.malformed("the packet has bytes after its last field");
+        }
+    }
+
+    private void step(MqttMessageType type, MqttPubReplyMessageVariableHeader header) {
+        Place.ACKNOWLEDGEMENT.read(header.properties());
+        int packetId = header.messageId();
+        if (type == MqttMessageType.PUBREL) {
+            publishes.release(packetId);
+            return;
+        }
+        Answer answer = answer(type, Byte.toUnsignedInt(header.reasonCode()) >= ReasonCode.FAILURE_MIN);
+        boolean isKnown;
+        try {
+            isKnown = peer.session.answered(packetId, answer);
+        } catch (Refusal e) {
+            throw ProtocolError.violation(e.message());
+        }
+        if (!isKnown && answer == Answer.RECEIVED) {
+            peer.send(
+                    peer.replies.step(MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, null));
+        }
+    }
+
+    private static Answer answer(MqttMessageType type, boolean isFailure) {
+        return switch (type) {
+            case PUBACK -> Answer.ACKNOWLEDGED;
+            case PUBREC -> isFailure ? Answer.REFUSED : Answer.RECEIVED;
+            default -> Answer.COMPLETED;
+        };
+    }
+}

@@ -1,0 +1,86 @@
+package io.holdfast.protocols.nats;
+
+import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.CommandGateway;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.OpenConnections;
+import io.holdfast.node.request.RepeatedTask;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** Serves clients that speak the protocol of NATS, and tells them of the other nodes. */
+public final class NatsGateway implements CommandGateway {
+    private static final String NAME = Setting.LISTEN_NATS_PORT.gateway();
+    private static final long REFRESH_MS = 1_000;
+
+    private final GatewayContext gateway;
+    private final OpenConnections<NatsConnection> connections = new OpenConnections<>();
+    private final AtomicLong clientIds = new AtomicLong();
+    private final RepeatedTask refresh;
+    private volatile ServerInfo info;
+
+    public NatsGateway(GatewayContext gateway) {
+        this.gateway = gateway;
+        this.info = describe(false);
+        this.refresh = new RepeatedTask(
+                () -> update(false), () -> !connections.isEmpty(), REFRESH_MS, gateway.executor(), gateway.timer());
+    }
+
+    @Override
+    public CommandConnection.Protocol connected(CommandConnection connection) {
+        update(false);
+        return connections.add(
+                connection,
+                new NatsConnection(connection, gateway.subjects(), () -> info, clientIds.incrementAndGet()));
+    }
+
+    private synchronized void update(boolean beginsToDrain) {
+        ServerInfo now = describe(beginsToDrain || info.isDraining());
+        if (!now.equals(info)) {
+            info = now;
+            connections.forEach(NatsConnection::infoChanged);
+        }
+    }
+
+    /** Nodes that do not answer stay in the list: if this node is cut off, its clients need them. */
+    private ServerInfo describe(boolean isDraining) {
+        Catalog catalog = gateway.catalog();
+        String own =
+                Objects.requireNonNull(gateway.config().advertised().gateways().get(NAME));
+        List<String> others = catalog.nodes().stream()
+                .filter(node -> node.id() != catalog.nodeId())
+                .flatMap(node -> Stream.ofNullable(node.gatewayAddresses().get(NAME)))
+                .toList();
+        Stream<String> self = isDraining || others.isEmpty() ? Stream.empty() : Stream.of(own);
+        return new ServerInfo(
+                catalog.clusterId(),
+                catalog.nodeId(),
+                own,
+                gateway.subjects().messageBytesMax(),
+                tls(gateway.config()),
+                Stream.concat(self, others.stream()).distinct().sorted().toList(),
+                isDraining);
+    }
+
+    private static ServerInfo.Tls tls(NodeConfig config) {
+        if (config.security().certificates() == null) {
+            return ServerInfo.Tls.OFF;
+        }
+        return config.security().acceptsPlaintext() ? ServerInfo.Tls.AVAILABLE : ServerInfo.Tls.REQUIRED;
+    }
+
+    @Override
+    public void drain() {
+        update(true);
+    }
+
+    @Override
+    public void close() {
+        refresh.close();
+    }
+}

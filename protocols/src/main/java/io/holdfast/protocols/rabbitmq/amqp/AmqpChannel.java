@@ -1,0 +1,170 @@
+package io.holdfast.protocols.rabbitmq.amqp;
+
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.protocols.rabbitmq.amqp.AmqpErrors.Named;
+import io.holdfast.protocols.rabbitmq.channel.BrokerChannel;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Translates the commands of one open channel. {@link ChannelLine} calls it for one command at a time. On the event loop. */
+final class AmqpChannel {
+    private final int number;
+    private final Peer peer;
+    private final BrokerChannel broker;
+    private final DeclarationCommands declarations;
+    private final Publishes publishes;
+    private final Deliveries deliveries;
+    private final Consumers consumers;
+    private @Nullable ChannelTransaction transaction;
+
+    /** @param fail takes an error that belongs to no running command; never after {@link #close} */
+    AmqpChannel(int number, Peer peer, BrokerSession session, Consumer<AmqpError> fail) {
+        this.number = number;
+        this.peer = peer;
+        this.broker = session.newChannel(peer.connection().consumers());
+        this.declarations = new DeclarationCommands(number, peer, session.declarations());
+        this.publishes = new Publishes(number, peer, broker, fail);
+        this.deliveries = new Deliveries(number, peer);
+        this.consumers = new Consumers(number, peer, broker, deliveries, fail);
+    }
+
+    /** Null, or what the command must wait for. */
+    @Nullable
+    CompletableFuture<?> prepare(Command command) {
+        return switch (command.method()) {
+            case BASIC_PUBLISH -> broker.pause();
+            case BASIC_ACK, BASIC_NACK, BASIC_REJECT, BASIC_QOS, BASIC_RECOVER, BASIC_RECOVER_ASYNC -> null;
+            case CHANNEL_CLOSE, CONNECTION_CLOSE -> {
+                consumers.stop();
+                yield publishes.whenAnswered();
+            }
+            default -> {
+                CompletableFuture<Void> answered = publishes.whenAnswered();
+                yield answered == null ? broker.synced() : answered.thenCompose(done -> broker.synced());
+            }
+        };
+    }
+
+    /** Null if the command is done. */
+    @Nullable
+    CompletableFuture<?> run(Command command) {
+        switch (command.method()) {
+            case BASIC_PUBLISH -> publish(command);
+            case BASIC_ACK, BASIC_NACK, BASIC_REJECT -> settle(command.as(Fields.Settle.class));
+            case BASIC_QOS -> consumers.limit(command.as(Fields.Qos.class));
+            case BASIC_RECOVER, BASIC_RECOVER_ASYNC -> recover(command);
+            case CONFIRM_SELECT -> selectConfirms(command.as(Fields.SelectConfirms.class));
+            case TX_SELECT -> selectTransactions();
+            case TX_ROLLBACK -> transaction().rollBack();
+            case CHANNEL_FLOW -> flow(command.as(Fields.Flow.class));
+            case ACCESS_REQUEST ->
+                peer.outbox()
+                        .send(Outbox.method(number, AmqpMethod.ACCESS_REQUEST_OK)
+                                .uint16(1));
+            case BASIC_CANCEL_OK -> {} // some clients answer a cancel notice
+            default -> {
+                return call(command);
+            }
+        }
+        return null;
+    }
+
+    private CompletableFuture<?> call(Command command) {
+        return switch (command.method()) {
+            case BASIC_CONSUME -> {
+                Fields.Consume consume = command.as(Fields.Consume.class);
+                yield consumers.start(declarations.queueOrLast(consume.queue()), consume);
+            }
+            case BASIC_CANCEL -> consumers.cancel(command.as(Fields.Cancel.class));
+            case BASIC_GET -> {
+                Fields.Get get = command.as(Fields.Get.class);
+                String queue = declarations.queueOrLast(get.queue());
+                yield AmqpErrors.about(Named.queue(peer, queue), broker.get(queue))
+                        .thenAcceptAsync(got -> deliveries.answerGet(got.orElse(null), get.noAck()), peer);
+            }
+            case TX_COMMIT -> transaction().commit();
+            default -> declarations.run(command);
+        };
+    }
+
+    private void publish(Command command) {
+        if (command.fields() instanceof Fields.TooLarge large) {
+            throw AmqpError.precondition("message size " + Long.toUnsignedString(large.bodyBytes())
+                    + " is larger than configured max size " + large.bodyBytesMax());
+        }
+        Fields.Publish publish = command.as(Fields.Publish.class);
+        if (publish.address().isImmediate()) {
+            throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
+        }
+        peer.metrics().messagesIn().inc();
+        if (transaction == null) {
+            publishes.publish(publish, command.bytes());
+        } else {
+            transaction.publish(publish, command.bytes());
+        }
+    }
+
+    private void settle(Fields.Settle settle) {
+        if (transaction == null) {
+            deliveries.take(settle.tag(), settle.isMultiple(), (tag, held) -> held.settle(settle.verdict()));
+        } else {
+            transaction.settle(settle);
+        }
+    }
+
+    private void recover(Command command) {
+        if (!command.as(Fields.Recover.class).requeues()) {
+            throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "requeue=false");
+        }
+        deliveries.take(0, true, (tag, held) -> held.settle(HeldMessage.Verdict.REQUEUE));
+        if (command.method() == AmqpMethod.BASIC_RECOVER) {
+            peer.outbox().send(number, AmqpMethod.BASIC_RECOVER_OK);
+        }
+    }
+
+    private void selectConfirms(Fields.SelectConfirms select) {
+        if (transaction != null) {
+            throw AmqpError.precondition("cannot switch from tx to confirm mode");
+        }
+        publishes.confirmFromNow();
+        if (!select.noWait()) {
+            peer.outbox().send(number, AmqpMethod.CONFIRM_SELECT_OK);
+        }
+    }
+
+    private void selectTransactions() {
+        if (publishes.isConfirming()) {
+            throw AmqpError.precondition("cannot switch from confirm to tx mode");
+        }
+        if (transaction == null) {
+            transaction = new ChannelTransaction(number, peer, broker, deliveries, publishes);
+        }
+        peer.outbox().send(number, AmqpMethod.TX_SELECT_OK);
+    }
+
+    private ChannelTransaction transaction() {
+        if (transaction == null) {
+            throw AmqpError.precondition("channel is not transactional");
+        }
+        return transaction;
+    }
+
+    private void flow(Fields.Flow flow) {
+        if (!flow.isActive()) {
+            throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "active=false");
+        }
+        peer.outbox().send(Outbox.method(number, AmqpMethod.CHANNEL_FLOW_OK).flag(true));
+    }
+
+    /** Sends nothing more. Completes when the unacknowledged messages are back in their queues. */
+    CompletableFuture<Void> close() {
+        consumers.stop();
+        publishes.close();
+        if (transaction != null) {
+            transaction.clear();
+        }
+        return broker.close();
+    }
+}

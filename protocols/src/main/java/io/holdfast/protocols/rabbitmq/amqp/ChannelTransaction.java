@@ -1,0 +1,101 @@
+package io.holdfast.protocols.rabbitmq.amqp;
+
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.Message;
+import io.holdfast.protocols.rabbitmq.channel.BrokerChannel;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Collects what a channel publishes and settles until it commits or rolls back. The broker sees nothing before. On the event loop. */
+final class ChannelTransaction {
+    static final int BYTES_MAX = 32 << 20;
+
+    /** The memory of a message besides its bytes. */
+    private static final int MESSAGE_BYTES = 256;
+
+    private final int number;
+    private final Peer peer;
+    private final BrokerChannel broker;
+    private final Deliveries deliveries;
+    private final Publishes publishes;
+    private final List<Fields.Publish> published = new ArrayList<>();
+    private final List<Settled> settled = new ArrayList<>();
+    private long bytes;
+
+    private record Settled(long tag, HeldMessage held, Verdict verdict) {}
+
+    ChannelTransaction(int number, Peer peer, BrokerChannel broker, Deliveries deliveries, Publishes publishes) {
+        this.number = number;
+        this.peer = peer;
+        this.broker = broker;
+        this.deliveries = deliveries;
+        this.publishes = publishes;
+    }
+
+    void publish(Fields.Publish publish, int fieldBytes) {
+        int size = fieldBytes + MESSAGE_BYTES;
+        if (bytes + size > BYTES_MAX) {
+            throw AmqpError.precondition("commit sooner: a transaction has at most " + (BYTES_MAX >> 20)
+                    + " MiB, of which each message takes " + MESSAGE_BYTES
+                    + " bytes more than its size, and each value in its headers " + WireReader.VALUE_BYTES);
+        }
+        peer.memory().take(size);
+        bytes += size;
+        published.add(publish);
+    }
+
+    void settle(Fields.Settle settle) {
+        deliveries.take(
+                settle.tag(),
+                settle.isMultiple(),
+                (tag, held) -> settled.add(new Settled(tag, held, settle.verdict())));
+    }
+
+    CompletableFuture<?> commit() {
+        List<Message> messages = published.stream().map(Fields.Publish::message).toList();
+        List<HeldMessage> accepted = settled.stream()
+                .filter(one -> one.verdict() == Verdict.ACCEPT)
+                .map(Settled::held)
+                .toList();
+        CompletableFuture<List<Published>> results = messages.isEmpty() && accepted.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : broker.commit(messages, accepted);
+        return results.thenAcceptAsync(this::committed, peer);
+    }
+
+    private void committed(List<Published> results) {
+        for (Settled one : settled) {
+            if (one.verdict() != Verdict.ACCEPT) {
+                one.held().settle(one.verdict());
+            }
+        }
+        for (int i = 0; i < published.size(); i++) {
+            if (results.get(i) == Published.UNROUTED
+                    && published.get(i).address().isMandatory()) {
+                publishes.sendBack(published.get(i).message());
+            }
+        }
+        clear();
+        if (results.contains(Published.REJECTED) || results.contains(Published.NOT_STORED)) {
+            throw AmqpError.precondition("partial tx completion");
+        }
+        peer.outbox().send(number, AmqpMethod.TX_COMMIT_OK);
+    }
+
+    /** The deliveries stay with the client, which can settle them again. */
+    void rollBack() {
+        settled.forEach(one -> deliveries.restore(one.tag(), one.held()));
+        clear();
+        peer.outbox().send(number, AmqpMethod.TX_ROLLBACK_OK);
+    }
+
+    void clear() {
+        published.clear();
+        settled.clear();
+        peer.memory().release(bytes);
+        bytes = 0;
+    }
+}

@@ -1,0 +1,163 @@
+package io.holdfast.protocols.rabbitmq.amqp;
+
+import com.google.common.base.CharMatcher;
+import io.holdfast.protocols.rabbitmq.amqp.AmqpErrors.Named;
+import io.holdfast.protocols.rabbitmq.channel.Declarations;
+import io.holdfast.protocols.rabbitmq.channel.Declarations.Declared;
+import io.holdfast.v1.Binding;
+import io.holdfast.v1.Exchange;
+import io.holdfast.v1.ExchangeType;
+import io.holdfast.v1.QueueDeclaration;
+import java.util.concurrent.CompletableFuture;
+
+/** Translates the methods of the classes exchange and queue for one channel. On the event loop. */
+final class DeclarationCommands {
+    private static final CharMatcher LINE_ENDS = CharMatcher.anyOf("\r\n");
+    private static final String DELAYED = "x-delayed-message";
+
+    private final int number;
+    private final Peer peer;
+    private final Declarations broker;
+    private String lastQueue = "";
+
+    DeclarationCommands(int number, Peer peer, Declarations broker) {
+        this.number = number;
+        this.peer = peer;
+        this.broker = broker;
+    }
+
+    /** An empty name stands for the queue that the channel has declared last. */
+    String queueOrLast(String name) {
+        if (name.isEmpty() && lastQueue.isEmpty()) {
+            throw new AmqpError(ReplyCode.NOT_FOUND, "no previously declared queue");
+        }
+        return name.isEmpty() ? lastQueue : name;
+    }
+
+    CompletableFuture<?> run(Command command) {
+        AmqpMethod method = command.method();
+        return switch (method) {
+            case EXCHANGE_DECLARE -> declareExchange(command.as(Fields.DeclareExchange.class));
+            case EXCHANGE_DELETE -> deleteExchange(command.as(Fields.DeleteExchange.class));
+            case EXCHANGE_BIND -> bind(command.as(Fields.Bind.class), false, true, AmqpMethod.EXCHANGE_BIND_OK);
+            case EXCHANGE_UNBIND -> bind(command.as(Fields.Bind.class), false, false, AmqpMethod.EXCHANGE_UNBIND_OK);
+            case QUEUE_BIND -> bind(command.as(Fields.Bind.class), true, true, AmqpMethod.QUEUE_BIND_OK);
+            case QUEUE_UNBIND -> bind(command.as(Fields.Bind.class), true, false, AmqpMethod.QUEUE_UNBIND_OK);
+            case QUEUE_DECLARE -> declareQueue(command.as(Fields.DeclareQueue.class));
+            case QUEUE_PURGE -> purge(command.as(Fields.Purge.class));
+            case QUEUE_DELETE -> deleteQueue(command.as(Fields.DeleteQueue.class));
+            default -> throw new AmqpError(ReplyCode.COMMAND_INVALID, "unimplemented method " + method.label());
+        };
+    }
+
+    /** RabbitMQ removes line ends from the names in these methods. */
+    private static String clean(String name) {
+        return LINE_ENDS.removeFrom(name);
+    }
+
+    private CompletableFuture<?> declareExchange(Fields.DeclareExchange declare) {
+        String name = clean(declare.name());
+        CompletableFuture<Void> done =
+                declare.isPassive() ? broker.checkExchange(name) : broker.declareExchange(exchange(name, declare));
+        return answer(Named.exchange(peer, name), done, declare.noWait(), AmqpMethod.EXCHANGE_DECLARE_OK);
+    }
+
+    private static Exchange exchange(String name, Fields.DeclareExchange declare) {
+        return Exchange.newBuilder()
+                .setName(name)
+                .setType(type(declare.type()))
+                .setDelayed(declare.type().equals(DELAYED))
+                .putAllArguments(declare.arguments())
+                .setDurable(declare.isDurable())
+                .setAutoDelete(declare.isAutoDelete())
+                .setInternal(declare.isInternal())
+                .build();
+    }
+
+    private static ExchangeType type(String name) {
+        return switch (name) {
+            case "direct" -> ExchangeType.EXCHANGE_TYPE_DIRECT;
+            case "fanout" -> ExchangeType.EXCHANGE_TYPE_FANOUT;
+            case "topic" -> ExchangeType.EXCHANGE_TYPE_TOPIC;
+            case "headers" -> ExchangeType.EXCHANGE_TYPE_HEADERS;
+            case DELAYED -> ExchangeType.EXCHANGE_TYPE_UNSPECIFIED; // an argument names it
+            default ->
+                throw AmqpError.precondition(
+                        "unknown exchange type '" + name + "': choose direct, fanout, topic, headers or " + DELAYED);
+        };
+    }
+
+    private CompletableFuture<?> deleteExchange(Fields.DeleteExchange delete) {
+        String name = clean(delete.name());
+        CompletableFuture<Void> done = broker.deleteExchange(name, delete.ifUnused());
+        return answer(Named.exchange(peer, name), done, delete.noWait(), AmqpMethod.EXCHANGE_DELETE_OK);
+    }
+
+    private CompletableFuture<?> bind(Fields.Bind bind, boolean isOfQueue, boolean adds, AmqpMethod ok) {
+        String source = clean(bind.source());
+        Binding.Builder binding =
+                Binding.newBuilder().setSource(source).setKey(bind.key()).putAllArguments(bind.arguments());
+        if (isOfQueue) {
+            binding.setQueue(clean(queueOrLast(bind.destination())));
+            if (bind.destination().isEmpty() && bind.key().isEmpty()) {
+                binding.setKey(lastQueue);
+            }
+        } else {
+            binding.setExchange(clean(bind.destination()));
+        }
+        Named named = new Named(peer.namespace(), isOfQueue ? binding.getQueue() : null, source);
+        return answer(named, adds ? broker.bind(binding.build()) : broker.unbind(binding.build()), bind.noWait(), ok);
+    }
+
+    private CompletableFuture<?> answer(Named named, CompletableFuture<Void> call, boolean noWait, AmqpMethod ok) {
+        return AmqpErrors.about(named, call).thenRunAsync(() -> send(noWait, Outbox.method(number, ok)), peer);
+    }
+
+    private CompletableFuture<?> declareQueue(Fields.DeclareQueue declare) {
+        String name = clean(declare.name());
+        CompletableFuture<Declared> declared = declare.isPassive()
+                ? broker.checkQueue(queueOrLast(name))
+                : broker.declareQueue(QueueDeclaration.newBuilder()
+                        .setName(name)
+                        .setDurable(declare.isDurable())
+                        .setExclusive(declare.isExclusive())
+                        .setAutoDelete(declare.isAutoDelete())
+                        .putAllArguments(declare.arguments())
+                        .build());
+        return AmqpErrors.about(Named.queue(peer, name), declared)
+                .thenAcceptAsync(queue -> declared(queue, declare.noWait()), peer);
+    }
+
+    private void declared(Declared queue, boolean noWait) {
+        lastQueue = queue.name();
+        send(
+                noWait,
+                Outbox.method(number, AmqpMethod.QUEUE_DECLARE_OK)
+                        .shortText(queue.name())
+                        .count(queue.counts().getReady())
+                        .count(queue.counts().getConsumers()));
+    }
+
+    private CompletableFuture<?> purge(Fields.Purge purge) {
+        String name = clean(queueOrLast(purge.queue()));
+        return answerCount(name, broker.purgeQueue(name), purge.noWait(), AmqpMethod.QUEUE_PURGE_OK);
+    }
+
+    private CompletableFuture<?> deleteQueue(Fields.DeleteQueue delete) {
+        String name = clean(queueOrLast(delete.name()));
+        CompletableFuture<Long> removed = broker.deleteQueue(name, delete.ifUnused(), delete.ifEmpty());
+        return answerCount(name, removed, delete.noWait(), AmqpMethod.QUEUE_DELETE_OK);
+    }
+
+    private CompletableFuture<?> answerCount(
+            String queue, CompletableFuture<Long> call, boolean noWait, AmqpMethod ok) {
+        return AmqpErrors.about(Named.queue(peer, queue), call)
+                .thenAcceptAsync(count -> send(noWait, Outbox.method(number, ok).count(count)), peer);
+    }
+
+    private void send(boolean noWait, FrameWriter answer) {
+        if (!noWait) {
+            peer.outbox().send(answer);
+        }
+    }
+}

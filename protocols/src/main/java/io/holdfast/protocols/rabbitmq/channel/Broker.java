@@ -1,0 +1,137 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.node.log.AppendValidator;
+import io.holdfast.node.request.ApiCalls;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.live.LiveBus;
+import io.holdfast.node.subject.router.Router;
+import io.holdfast.protocols.rabbitmq.exchange.ExchangeServices;
+import io.holdfast.protocols.rabbitmq.exchange.Topology;
+import io.holdfast.protocols.rabbitmq.exchange.route.Routes;
+import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.v1.ErrorReason;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Opens the sessions of all protocols that use exchanges and declared queues. A node has one broker. It stores nothing itself. Any thread. */
+public final class Broker implements BrokerSession.Opener, AutoCloseable {
+    private static final long PERIOD_MS = 5_000;
+
+    private static final long DRAIN_SECONDS_MAX = 5;
+
+    final BrokerParts parts;
+    final NodeConsumers consumers;
+
+    private final NodeContext node;
+    private final Topology topology;
+    private final ExchangeServices exchanges;
+    private final Routes routes;
+    private final LogRelay relay;
+    private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+    private final RepeatedTask periods;
+    private final Topology.Listener listener = new Topology.Listener() {
+        @Override
+        public void removed(Namespace namespace) {
+            node.executor().execute(() -> sessions.forEach(Broker.this::check));
+        }
+    };
+
+    /** The features below the broker that hold its declarations and its messages. */
+    public record Queues(
+            Topology topology,
+            ExchangeServices exchanges,
+            TemporaryQueues temporaries,
+            NodeConsumers consumers,
+            DeadLetterPublisher deadLetters) {}
+
+    public Broker(
+            NodeContext node, Queues queues, Router router, LiveBus bus, ApiCalls calls, AppendValidator appends) {
+        this.node = node;
+        topology = queues.topology;
+        exchanges = queues.exchanges;
+        consumers = queues.consumers;
+        routes = new Routes(name -> queues.topology.view().get(name));
+        parts = new BrokerParts(
+                node,
+                topology,
+                router,
+                bus,
+                queues.temporaries,
+                new Copies(node.state(), routes, queues.deadLetters),
+                new NodeTransactions(node, calls, Timer.of(node.timer(), node.executor())),
+                new BrokerMetrics(node.metrics().registry()));
+        queues.deadLetters.start(parts);
+        SubjectRoutes subjects =
+                new SubjectRoutes(node.state(), parts.copies(), node.access().isEnforced());
+        relay = new LogRelay(parts, subjects, appends);
+        router.serve(new SubjectQueues(parts, subjects, relay));
+        bus.tap(new SubjectTap(parts, subjects));
+        exchanges.beforeUnbinding(relay::awaitAll);
+        exchanges.serve(new PublishOperation(parts));
+        topology.listen(listener);
+        periods = new RepeatedTask(this::nextPeriod, PERIOD_MS, node.executor(), node.timer());
+    }
+
+    @Override
+    public CompletableFuture<BrokerSession> open(
+            Supplier<RequestContext> contexts, String namespace, Consumer<Refusal> revoked) {
+        return CompletableFuture.completedFuture(contexts)
+                .thenCompose(source -> {
+                    node.access().checkKnown(source.get().caller());
+                    // A node that has just started must not open a namespace that was deleted meanwhile.
+                    return parts.router().recentMetadata().ensure();
+                })
+                .thenCompose(ok -> topology.findNamespace(DeclaredNames.namespace(namespace)))
+                .thenApply(found -> {
+                    Session session =
+                            new Session(this, found, contexts, exchanges.open(contexts, found.name()), revoked);
+                    sessions.add(session);
+                    node.access().openCalls().add(session);
+                    return session;
+                });
+    }
+
+    void forget(Session session) {
+        sessions.remove(session);
+        node.access().openCalls().remove(session);
+    }
+
+    private void nextPeriod() {
+        routes.forgetRemoved();
+        sessions.forEach(this::check);
+    }
+
+    private void check(Session session) {
+        Namespace now = topology.view().get(session.namespace);
+        if (now == null || now.id() != session.namespaceId) {
+            session.revoke(Refusal.of(
+                    ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND,
+                    "the namespace (virtual host) '" + session.namespace + "' was deleted"));
+        }
+    }
+
+    /** Refuses new commits, and blocks for at most 5 s until the running ones have ended. An open transaction would hold its queues. */
+    public void drain() {
+        parts.transactions()
+                .drain()
+                .completeOnTimeout(null, DRAIN_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+    }
+
+    @Override
+    public void close() {
+        periods.close();
+        relay.close();
+        topology.unlisten(listener);
+    }
+}

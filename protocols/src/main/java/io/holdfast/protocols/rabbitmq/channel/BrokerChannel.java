@@ -1,0 +1,56 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Publishes and consumes for a {@link BrokerSession}, under the same rules for threads and failures. */
+public interface BrokerChannel {
+    /** As the reply address of a message, it stands for the consumer that this channel has on the queue of this name. */
+    String DIRECT_REPLY = "amq.rabbitmq.reply-to";
+
+    /**
+     * The messages of a channel reach each queue in their order. The future fails only if the client is at fault: the exchange does not
+     * exist, the permission is missing, or the message is invalid.
+     */
+    CompletableFuture<Published> publish(Message message);
+
+    /** Null, or a future before whose completion the caller must publish nothing more, nor collect messages for a commit. */
+    @Nullable
+    CompletableFuture<Void> pause();
+
+    /**
+     * Completes when all that the channel has published and settled so far has taken effect, or has failed. It never fails. A call that must
+     * see these effects waits for it.
+     */
+    CompletableFuture<Void> synced();
+
+    /** The queue can also be {@link #DIRECT_REPLY}, or {@code topic::group} for any queue group. */
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms terms, MessageReceiver receiver);
+
+    CompletableFuture<Optional<Got>> get(String queue);
+
+    /**
+     * Stores the messages and accepts the held ones, all or nothing. Committed readers of all protocols see them at once.
+     *
+     * @return what became of each message; it fails if the transaction has not committed, and the held messages then go back
+     */
+    CompletableFuture<List<Published>> commit(List<Message> messages, List<HeldMessage> accepted);
+
+    /** Cancels the consumers, and releases all that is held. Completes when other consumers can get those messages. It never fails. */
+    CompletableFuture<Void> close();
+
+    /**
+     * One message, and how many more were ready.
+     *
+     * @param isCounted whether its body counts for the node's memory until the socket has taken it. Otherwise the gateway must copy it
+     */
+    record Got(HeldMessage message, long remaining, boolean isCounted) {}
+}

@@ -1,0 +1,100 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.request.ExchangeAccess;
+import io.holdfast.node.request.Need;
+import io.holdfast.v1.Binding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** One consumer of a channel, between its queue and its gateway. It can end the consumer on behalf of the node. Any thread. */
+final class ChannelConsumer implements MessageReceiver, QueueConsumer {
+    private final Source source;
+    private final HeldMessages held;
+    private final HeldMessages.Timeout timeout;
+    private final MessageReceiver gateway;
+    private final Consumer<ChannelConsumer> gone;
+
+    /** Completes when the queue has admitted the consumer. */
+    private final CompletableFuture<QueueConsumer> inQueue = new CompletableFuture<>();
+
+    private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private final AtomicBoolean isEnding = new AtomicBoolean();
+
+    /** @param gone runs when the queue no longer calls the consumer */
+    ChannelConsumer(Source source, HeldMessages held, MessageReceiver gateway, Consumer<ChannelConsumer> gone) {
+        this.source = source;
+        this.held = held;
+        this.gateway = gateway;
+        this.gone = gone;
+        timeout = new HeldMessages.Timeout(source.timeoutNanos(), () -> end(source.timedOut()));
+    }
+
+    List<Need> needs() {
+        List<Need> needs = new ArrayList<>(ExchangeAccess.toConsume(source.queue()));
+        Binding binding = gateway.subscribedTo();
+        if (binding != null) {
+            String namespace = source.queue().getDeclaration().getNamespace();
+            needs.addAll(ExchangeAccess.toReadSource(
+                    binding.toBuilder().setNamespace(namespace).build()));
+        }
+        return needs;
+    }
+
+    CompletableFuture<QueueConsumer> start(CompletableFuture<QueueConsumer> admitted) {
+        return admitted.whenComplete((consumer, failure) -> {
+                    if (failure == null) {
+                        inQueue.complete(consumer);
+                    } else {
+                        inQueue.completeExceptionally(failure);
+                        gone.accept(this);
+                    }
+                })
+                .thenApply(consumer -> this);
+    }
+
+    @Override
+    public CompletableFuture<?> receive(List<HeldMessage> messages) {
+        List<HeldMessage> passed = held.hold(messages, timeout);
+        return passed.isEmpty() ? CompletableFuture.completedFuture(null) : gateway.receive(passed);
+    }
+
+    @Override
+    public void ended(Refusal cause) {
+        if (isEnding.compareAndSet(false, true)) {
+            gone.accept(this);
+            cancelled.complete(null);
+            gateway.ended(cause);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> cancel() {
+        stop();
+        return cancelled;
+    }
+
+    /** The gateway is informed after the queue's last call, so that its calls do not overlap. */
+    void end(Refusal cause) {
+        if (stop()) {
+            cancelled.thenRun(() -> gateway.ended(cause));
+        }
+    }
+
+    private boolean stop() {
+        boolean isFirst = isEnding.compareAndSet(false, true);
+        if (isFirst) {
+            inQueue.thenCompose(QueueConsumer::cancel).whenComplete((ok, failure) -> {
+                gone.accept(this);
+                cancelled.complete(null);
+            });
+        }
+        return isFirst;
+    }
+}

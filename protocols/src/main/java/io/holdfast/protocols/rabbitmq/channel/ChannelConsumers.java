@@ -1,0 +1,200 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import com.google.common.primitives.Ints;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.ConsumerConnection;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.queue.feed.LeasedMessage;
+import io.holdfast.node.request.OpenCall;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.rabbitmq.channel.BrokerChannel.Got;
+import io.holdfast.v1.Binding;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.TransactionRef;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consuming half of a {@link BrokerChannel}, for queues of both kinds. It applies the limits of the user, and knows what the
+ * channel holds. Any thread; no method blocks.
+ */
+final class ChannelConsumers implements OpenCall {
+    private static final String CALL = "Receive";
+
+    private final NodeConsumers all;
+    private final ConsumerConnection connection;
+    private final Supplier<RequestContext> contexts;
+    private final Function<String, CompletableFuture<DeclaredQueue>> queues;
+    private final HeldMessages held = new HeldMessages(System::nanoTime);
+    private final Set<ChannelConsumer> consumers = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean usesTemporary;
+    private boolean isClosed;
+
+    ChannelConsumers(
+            NodeConsumers all,
+            ConsumerConnection connection,
+            Supplier<RequestContext> contexts,
+            Function<String, CompletableFuture<DeclaredQueue>> queues) {
+        this.all = all;
+        this.connection = connection;
+        this.contexts = contexts;
+        this.queues = queues;
+    }
+
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms terms, MessageReceiver receiver) {
+        RequestContext context = contexts.get();
+        return find(context, queue).thenCompose(source -> {
+            ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
+            whileOpen(() -> consumers.add(consumer));
+
+            return consumer.start(
+                    source.queue().hasLogged()
+                            ? all.logged.consume(source.queue(), terms, consumer, connection)
+                            : all.temporary.consume(context, source.queue(), terms, consumer));
+        });
+    }
+
+    private MessageReceiver throttled(MessageReceiver receiver) {
+        Principal principal = contexts.get().principal();
+        return new MessageReceiver() {
+            @Override
+            public CompletableFuture<?> receive(List<HeldMessage> messages) {
+                return all.rates.hasLimits(principal)
+                        ? CompletableFuture.allOf(charge(messages), receiver.receive(messages))
+                        : receiver.receive(messages);
+            }
+
+            @Override
+            public @Nullable Binding subscribedTo() {
+                return receiver.subscribedTo();
+            }
+
+            @Override
+            public void ended(Refusal cause) {
+                receiver.ended(cause);
+            }
+        };
+    }
+
+    /** Completes when the user's limit for consuming has room for these messages. */
+    private CompletableFuture<Void> charge(List<HeldMessage> messages) {
+        long bytes =
+                messages.stream().mapToLong(one -> one.message().body().size()).sum();
+        return all.rates.deliver(contexts.get(), Ints.saturatedCast(bytes), false);
+    }
+
+    CompletableFuture<Optional<Got>> get(String queue) {
+        RequestContext context = contexts.get();
+        return find(context, queue).thenCompose(source -> {
+            whileOpen(() -> {});
+            CompletableFuture<Optional<Got>> got =
+                    source.queue().hasLogged() ? getLogged(source.queue()) : getTemporary(context, source.queue());
+            return got.thenCompose(
+                    found -> found.isEmpty() ? CompletableFuture.completedFuture(found) : hold(found.get(), source));
+        });
+    }
+
+    private CompletableFuture<Optional<Got>> getLogged(DeclaredQueue queue) {
+        return all.logged
+                .get(queue, connection)
+                .thenApply(found -> found.map(got -> new Got(got.message(), got.remaining(), true)));
+    }
+
+    private CompletableFuture<Optional<Got>> getTemporary(RequestContext context, DeclaredQueue queue) {
+        return all.temporary
+                .get(context, queue)
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : all.temporary
+                                .counts(context, queue, false)
+                                .handle((counts, failure) -> Optional.of(
+                                        new Got(found.get(), failure == null ? counts.getReady() : 0, false))));
+    }
+
+    private CompletableFuture<Optional<Got>> hold(Got got, Source source) {
+        List<HeldMessage> passed =
+                held.hold(List.of(got.message()), new HeldMessages.Timeout(source.timeoutNanos(), () -> {}));
+        return charge(passed)
+                .thenApply(ok ->
+                        passed.stream().findFirst().map(message -> new Got(message, got.remaining(), got.isCounted())));
+    }
+
+    private CompletableFuture<Source> find(RequestContext context, String name) {
+        return all.rates
+                .admit(context, 0, true)
+                .thenCompose(ok -> queues.apply(name))
+                .thenApply(queue -> {
+                    if (queue.hasTemporary()) {
+                        usesTemporary = true;
+                    }
+                    return Source.of(all.node.state().image(), queue);
+                });
+    }
+
+    private synchronized void whileOpen(Runnable step) {
+        if (isClosed) {
+            throw Refusal.invalid("open another channel: this one is closed");
+        }
+        all.add(this);
+        step.run();
+    }
+
+    /** Completes when the settlements so far have taken effect, or have failed. It never fails. */
+    CompletableFuture<Void> synced() {
+        return usesTemporary ? CompletableFuture.allOf(held.synced(), all.temporary.synced()) : held.synced();
+    }
+
+    /** See {@link BrokerChannel#close}. */
+    CompletableFuture<Void> close() {
+        synchronized (this) {
+            isClosed = true;
+            all.remove(this);
+        }
+        CompletableFuture<Void> cancelled = CompletableFuture.allOf(
+                consumers.stream().map(ChannelConsumer::cancel).toArray(CompletableFuture[]::new));
+        held.close();
+        return cancelled.thenCompose(ok -> synced());
+    }
+
+    // ---- transactions
+
+    static boolean hasLogged(List<HeldMessage> messages) {
+        return !HeldMessages.logged(messages).isEmpty();
+    }
+
+    /** See {@link LeasedMessage#acceptIn}. It leaves out the messages that are not of logged queues. */
+    static CompletableFuture<Void> acceptIn(TransactionRef transaction, List<HeldMessage> messages) {
+        return LeasedMessage.acceptIn(transaction, HeldMessages.logged(messages));
+    }
+
+    // ---- regular checks
+
+    void releaseOverdue() {
+        held.releaseOverdue();
+    }
+
+    @Override
+    public void checkAgain() {
+        if (all.node.state().isLoading()) {
+            return;
+        }
+        for (ChannelConsumer consumer : consumers) {
+            try {
+                all.node.access().check(contexts.get(), CALL, consumer.needs());
+            } catch (Refusal lost) {
+                consumer.end(lost);
+            }
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.node.message.DeadLetterRoute;
+import io.holdfast.node.message.DeadLetterRoute.Attempts;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.ExchangeAccess;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.QueueOwners;
+import io.holdfast.protocols.rabbitmq.exchange.route.Route;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the dead letters of all queues of this node. Each queue has a line of its own and at most half of the memory, so that its letters
+ * hold up no others. It never works on the caller's thread, which may hold the lock of a queue. On a secured cluster, a letter reaches
+ * a subject only if the owner of its queue may publish to it.
+ */
+public final class DeadLetterPublisher implements DeadLetterRoute {
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    private final CompletableFuture<Started> started = new CompletableFuture<>();
+    private final Executor executor;
+    private final MemoryShare memory;
+
+    // Guarded by this object.
+    private final Map<Origin, Letters> underWay = new HashMap<>();
+
+    private record Started(BrokerParts parts, Courier courier) {}
+
+    private record Origin(String namespace, String queue) {}
+
+    /** Those of one queue that are on their way. */
+    private final class Letters {
+        final Line line = new Line(executor);
+        long bytes;
+
+        Letters() {
+            line.add(() -> started);
+        }
+    }
+
+    /** Queues start before the {@link Broker}. Their letters wait for it. */
+    public DeadLetterPublisher(NodeContext node) {
+        executor = node.executor();
+        memory = node.memory()
+                .share(MemoryUse.DEAD_LETTERS)
+                .limitTo(node.config().limits().nodeBytesInFlightMax() / 2);
+    }
+
+    void start(BrokerParts parts) {
+        started.complete(new Started(parts, parts.newCourier(parts.node()::ownRequest)));
+    }
+
+    /** Only for the steps of a line. */
+    private BrokerParts parts() {
+        return started.join().parts;
+    }
+
+    @Override
+    public CompletableFuture<Result> send(
+            String namespace,
+            String queue,
+            String exchange,
+            @Nullable String routingKey,
+            Message message,
+            Cause cause,
+            Attempts attempts) {
+        Origin origin = new Origin(namespace, queue);
+        long bytes = MessageSizes.bytes(message);
+        Letters letters = take(origin, bytes);
+        if (letters == null) {
+            return CompletableFuture.failedFuture(Refusal.later(
+                    ErrorReason.ERROR_REASON_OVERLOADED, "too many dead letters wait for their queues", RETRY_AFTER));
+        }
+        CompletableFuture<Fate> fate = new CompletableFuture<>();
+        long nowMs = System.currentTimeMillis();
+        letters.line.handOver(() -> started.thenCompose(
+                        ok -> plan(origin, Deaths.noted(message, queue, cause, exchange, routingKey, nowMs)))
+                .thenCompose(copies -> sendEach(copies, attempts, fate))
+                .exceptionally(failure -> {
+                    fate.completeExceptionally(failure);
+                    return null;
+                }));
+        return fate.whenComplete((known, failure) -> giveBack(origin, letters, bytes))
+                .exceptionally(DeadLetterPublisher::ofUnsent)
+                .thenApply(known -> result(known, attempts));
+    }
+
+    /** Null if no memory is left. */
+    private synchronized @Nullable Letters take(Origin origin, long bytes) {
+        Letters known = underWay.get(origin);
+        if ((known != null && known.bytes + bytes > memory.bytesMax() / 2) || !memory.tryTake(bytes)) {
+            return null;
+        }
+        Letters letters = underWay.computeIfAbsent(origin, absent -> new Letters());
+        letters.bytes += bytes;
+        return letters;
+    }
+
+    private synchronized void giveBack(Origin origin, Letters letters, long bytes) {
+        memory.release(bytes);
+        letters.bytes -= bytes;
+        if (letters.bytes == 0) {
+            underWay.remove(origin);
+        }
+    }
+
+    private CompletableFuture<List<Copy>> plan(Origin origin, Message letter) {
+        return parts().copies().staysOnNode(origin.namespace, letter.exchange(), Deaths.keys(letter))
+                ? CompletableFuture.completedFuture(copies(origin, letter))
+                : parts().router().recentMetadata().prove().thenApply(ok -> copies(origin, letter));
+    }
+
+    private List<Copy> copies(Origin origin, Message letter) {
+        Set<String> cycle = Deaths.cycle(letter);
+        Route all = route(origin, letter);
+        Route route = all.only(queue -> !cycle.contains(queue.getDeclaration().getName()));
+        Copies.Made made = parts().copies().make(letter, route);
+        List<Copy> copies = made.copies();
+        if (copies.isEmpty()
+                && all.queues().size() + all.delayed().size()
+                        > route.queues().size() + route.delayed().size()) {
+            throw Refusal.invalid("change the dead-letter exchange: the letter would circle without end");
+        }
+        MetadataImage image = parts().node().state().image();
+        // A home with a dead-letter exchange of its own could send the letter round again.
+        SubjectCopies.add(
+                image,
+                letter,
+                all,
+                made,
+                (subject, home) -> mayPublish(origin, letter, subject, home)
+                        && (home == null
+                                || image.groups().of(home.topic().getName()).stream()
+                                        .noneMatch(group -> group.getConfig().hasDeadLetterExchange())));
+        return copies;
+    }
+
+    /** Without an owner, the permission for the dead-letter exchange was checked only when it was set. */
+    private Route route(Origin origin, Message letter) {
+        Principal owner = owner(origin);
+        List<String> keys = Deaths.keys(letter);
+        return owner == null
+                        || keys.stream()
+                                .allMatch(key -> parts().node().access().may(owner, ExchangeAccess.toUseKey(key)))
+                ? parts().copies().route(origin.namespace, letter.exchange(), keys, letter.headers())
+                : parts().copies().routeWithoutSubscribers(origin.namespace, letter.exchange(), keys, letter.headers());
+    }
+
+    /**
+     * Another user than the owner can have set the dead-letter exchange. That user has shown the permission for the subject only if the exchange
+     * is {@code amq.topic} itself, and never the permission for a home by name.
+     */
+    private boolean mayPublish(Origin origin, Message letter, Subject subject, @Nullable Home home) {
+        AccessControl access = parts().node().access();
+        Principal owner = owner(origin);
+        return !access.isEnforced()
+                || (owner != null
+                        && ExchangeAccess.isOfSubjects(origin.namespace, letter.exchange())
+                        && (home == null || !home.isByName())
+                        && access.may(owner, ExchangeAccess.toUseKey(subject.toString())));
+    }
+
+    private @Nullable Principal owner(Origin origin) {
+        DeclaredQueue queue = parts().topology().queue(origin.namespace, origin.queue);
+        String owner = queue == null ? "" : QueueOwners.of(queue.getDeclaration());
+        return owner.isEmpty() ? null : Principal.ofUser(owner);
+    }
+
+    /** Like {@link Courier#send}, without the copies that an earlier attempt has stored. */
+    private CompletableFuture<Void> sendEach(List<Copy> copies, Attempts attempts, CompletableFuture<Fate> fate) {
+        CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
+        CompletableFuture<Fate> all = CompletableFuture.completedFuture(Fate.GONE);
+        for (Copy copy : copies) {
+            String destination = destination(copy);
+            CompletableFuture<Fate> one = new CompletableFuture<>();
+            if (attempts.hasStored(destination)) {
+                one.complete(Fate.STORED);
+            } else {
+                List<Copy> due = List.of(attempts.hasTried(destination) ? withoutOverflow(copy) : copy);
+                begun = begun.thenCompose(
+                        ok -> started.join().courier.send(() -> CompletableFuture.completedFuture(due), one));
+            }
+            all = all.thenCombine(one.exceptionally(unknown -> Fate.FAILED), (soFar, ofCopy) -> {
+                boolean isSent = ofCopy == Fate.STORED || (ofCopy == Fate.GONE && copy.isForUnknownReaders());
+                attempts.note(destination, isSent);
+                return isSent && copy.isForUnknownReaders() ? soFar : soFar.and(ofCopy);
+            });
+        }
+        all.thenAccept(fate::complete);
+        return begun;
+    }
+
+    private static String destination(Copy copy) {
+        if (copy instanceof Copy.Logged logged) {
+            return "topic " + logged.topic().getTopicId();
+        }
+        return copy instanceof Copy.Temporary temporary
+                ? "queue " + temporary.queue().getQueueId()
+                : "live";
+    }
+
+    private static Copy withoutOverflow(Copy copy) {
+        return copy instanceof Copy.Logged logged ? logged.withoutOverflow() : copy;
+    }
+
+    /** An invalid letter would be as invalid in each further attempt. */
+    private static Fate ofUnsent(Throwable failure) {
+        Refusal why = Errors.refusal(failure);
+        if (why.reason() != ErrorReason.ERROR_REASON_INVALID_REQUEST) {
+            throw why;
+        }
+        return Fate.UNFIT;
+    }
+
+    private Result result(Fate fate, Attempts attempts) {
+        Result result = switch (fate) {
+            case STORED -> Result.STORED;
+            case GONE -> Result.UNROUTED;
+            case REFUSED, NO_ROOM -> Result.FULL;
+            case UNFIT -> Result.UNFIT;
+            case FAILED ->
+                throw Refusal.later(
+                                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                                "a queue of the dead-letter exchange did not answer in time",
+                                RETRY_AFTER)
+                        .withUnknownOutcome();
+        };
+        if (attempts.end(result)) {
+            (fate == Fate.STORED ? parts().metrics().deadLetters : parts().metrics().unroutedDeadLetters).inc();
+        }
+        return result;
+    }
+}

@@ -1,0 +1,67 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.node.message.ConsumerConnection;
+import io.holdfast.node.queue.feed.LoggedQueues;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.security.UserRates;
+import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
+import io.holdfast.v1.DeclaredQueue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The consuming channels of this node. It checks their timeouts, and registers them as open calls. Any thread. */
+public final class NodeConsumers implements AutoCloseable {
+    private static final long TIMEOUTS_MS = 1_000;
+
+    final NodeContext node;
+    final UserRates rates;
+    final LoggedQueues logged;
+    final TemporaryQueues temporary;
+
+    private final Set<ChannelConsumers> channels = ConcurrentHashMap.newKeySet();
+    private final RepeatedTask timeouts;
+
+    public NodeConsumers(NodeContext node, UserRates rates, LoggedQueues logged, TemporaryQueues temporary) {
+        this.node = node;
+        this.rates = rates;
+        this.logged = logged;
+        this.temporary = temporary;
+        timeouts = new RepeatedTask(
+                () -> channels.forEach(ChannelConsumers::releaseOverdue),
+                () -> !channels.isEmpty(),
+                TIMEOUTS_MS,
+                node.executor(),
+                node.timer());
+    }
+
+    /**
+     * @param contexts gives the context of a call that begins now, on any thread
+     * @param queues finds a queue that the connection may consume from, by its name
+     */
+    ChannelConsumers newChannel(
+            ConsumerConnection connection,
+            Supplier<RequestContext> contexts,
+            Function<String, CompletableFuture<DeclaredQueue>> queues) {
+        return new ChannelConsumers(this, connection, contexts, queues);
+    }
+
+    void add(ChannelConsumers channel) {
+        channels.add(channel);
+        node.access().openCalls().add(channel);
+    }
+
+    void remove(ChannelConsumers channel) {
+        channels.remove(channel);
+        node.access().openCalls().remove(channel);
+    }
+
+    @Override
+    public void close() {
+        timeouts.close();
+    }
+}

@@ -1,0 +1,207 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.node.request.Errors;
+import io.holdfast.storage.log.OffsetRange;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Relays the records of one partition to the bound queues, during one term as its leader. One cursor serves all queues. A queue that is full
+ * or does not answer gets a cursor of its own until it has caught up, so that the others go on. The partition stores only the lowest offset,
+ * and the next leader begins there. Any thread; the work runs on the executor, one task at a time.
+ */
+final class PartitionRelay {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionRelay.class);
+
+    private static final int RECORDS_MAX = 4096;
+    private static final int RANGES_MAX = 256;
+
+    /** Without bindings, a new leader would repeat nothing, so the offset is stored less often. */
+    private static final int TICKS_PER_IDLE_SAVE = 5;
+
+    private final BrokerParts parts;
+    private final SubjectRoutes routes;
+    private final PartitionReplica replica;
+    private final long term;
+    private final Executor thread;
+    private final AtomicBoolean isStepDue = new AtomicBoolean();
+
+    private final Cursor main = new Cursor();
+
+    /** By the id of the queue's topic. */
+    private final Map<Long, Cursor> lagging = new HashMap<>();
+
+    /** Each completes when the records before its offset are relayed. */
+    private final NavigableMap<Long, CompletableFuture<Void>> waits = new TreeMap<>();
+
+    private final AtomicBoolean awaitsCommit = new AtomicBoolean();
+    private int ticks;
+
+    private static final class Cursor {
+        /** The records before it are finished. */
+        long offset;
+
+        int recordsMax = RECORDS_MAX;
+        boolean isBusy;
+        boolean awaitsTick;
+        boolean isFull;
+
+        /** Goes on with a single record, because those after a refused one can be stored, and would be repeated. */
+        void missed(RelayPass.Miss miss) {
+            offset = miss.offset();
+            recordsMax = 1;
+            awaitsTick = true;
+            isFull = miss.isFull();
+        }
+    }
+
+    PartitionRelay(BrokerParts parts, SubjectRoutes routes, PartitionReplica replica) {
+        this.parts = parts;
+        this.routes = routes;
+        this.replica = replica;
+        term = replica.group().term();
+        thread = MoreExecutors.newSequentialExecutor(parts.node().executor());
+    }
+
+    boolean hasEnded() {
+        return !replica.isOpen()
+                || !replica.group().isLeader()
+                || replica.group().term() != term;
+    }
+
+    /** Call when the partition has new records, and when the term has ended. */
+    void wake() {
+        if (isStepDue.compareAndSet(false, true)) {
+            thread.execute(() -> {
+                isStepDue.set(false);
+                step(false);
+            });
+        }
+    }
+
+    /** Repeats what has failed, and stores the progress. */
+    void tick() {
+        thread.execute(() -> {
+            cursors().forEach(cursor -> cursor.awaitsTick = false);
+            step(routes.hasBindings() || ++ticks % TICKS_PER_IDLE_SAVE == 0);
+        });
+    }
+
+    /** Completes when the records before an offset are in all queues that are not full. Fails if the term ends. */
+    CompletableFuture<Void> passed(long offset) {
+        return CompletableFuture.completedFuture(offset)
+                .thenComposeAsync(
+                        end -> {
+                            wake();
+                            return waits.computeIfAbsent(end, absent -> new CompletableFuture<>());
+                        },
+                        thread);
+    }
+
+    private Stream<Cursor> cursors() {
+        return Stream.concat(Stream.of(main), lagging.values().stream());
+    }
+
+    private void step(boolean saves) {
+        try {
+            if (hasEnded()) {
+                throw replica.notLeader();
+            }
+            lagging.values().removeIf(cursor -> !cursor.isBusy && !main.isBusy && cursor.offset == main.offset);
+            replica.relay().setBlocked(!lagging.isEmpty());
+            advance(
+                    main,
+                    copy -> !(copy instanceof Copy.Logged logged
+                            && lagging.containsKey(logged.topic().getTopicId())));
+            lagging.forEach((topicId, cursor) -> advance(
+                    cursor,
+                    copy -> copy instanceof Copy.Logged logged && logged.topic().getTopicId() == topicId));
+            Map<Long, CompletableFuture<Void>> passed =
+                    waits.headMap(lowest(cursors().filter(cursor -> !cursor.isFull)), true);
+            passed.values().forEach(wait -> wait.complete(null));
+            passed.clear();
+            if (saves && lowest(cursors()) > replica.relay().needed()) {
+                replica.relay().finish(lowest(cursors()));
+            }
+        } catch (Refusal notLeading) {
+            waits.values().forEach(wait -> wait.completeExceptionally(notLeading));
+            waits.clear();
+        }
+    }
+
+    private static long lowest(Stream<Cursor> cursors) {
+        return cursors.mapToLong(cursor -> cursor.offset).min().orElseThrow();
+    }
+
+    private void advance(Cursor cursor, Predicate<Copy> isWanted) {
+        if (cursor.isBusy || cursor.awaitsTick) {
+            return;
+        }
+        // Before the ranges, which then have all records below it. Before the proof, which then covers their bindings.
+        long stable = replica.stableOffset();
+        List<OffsetRange> ranges = replica.relay().unfinished(cursor.offset, RANGES_MAX);
+        if (ranges.isEmpty() || ranges.get(0).from() >= stable) {
+            cursor.offset = Math.max(cursor.offset, stable);
+            if (!ranges.isEmpty() && awaitsCommit.compareAndSet(false, true)) {
+                replica.whenReadable(stable, () -> {
+                    awaitsCommit.set(false);
+                    wake();
+                });
+            }
+            return;
+        }
+        cursor.isBusy = true;
+        parts.router()
+                .recentMetadata()
+                .prove()
+                .thenComposeAsync(
+                        ok -> routes.hasBindings()
+                                ? new RelayPass(parts, routes, replica, isWanted, cursor.recordsMax).run(ranges, stable)
+                                : CompletableFuture.completedFuture(new RelayPass.Result(stable, Map.of())),
+                        thread)
+                .whenCompleteAsync(
+                        (result, failure) -> {
+                            cursor.isBusy = false;
+                            if (failure == null) {
+                                ended(cursor, result);
+                            } else {
+                                cursor.awaitsTick = true;
+                                LOG.debug(
+                                        "cannot relay the records of {} yet: {}",
+                                        replica.group().group(),
+                                        Errors.refusal(failure).message());
+                            }
+                            step(false);
+                        },
+                        thread);
+    }
+
+    private void ended(Cursor cursor, RelayPass.Result result) {
+        cursor.offset = result.nextOffset();
+        cursor.recordsMax = Math.min(RECORDS_MAX, 2 * cursor.recordsMax);
+        cursor.isFull = false;
+        result.misses().forEach((topicId, miss) -> {
+            if (!lagging.containsKey(topicId)) {
+                LOG.warn(
+                        "records of {} wait for the bound queue with the topic {}, which {}",
+                        replica.group().group(),
+                        miss.topic(),
+                        miss.isFull() ? "is full" : "does not take them now");
+            }
+            lagging.computeIfAbsent(topicId, absent -> new Cursor()).missed(miss);
+        });
+    }
+}

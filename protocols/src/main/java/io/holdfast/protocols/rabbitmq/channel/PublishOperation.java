@@ -1,0 +1,61 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageProperties;
+import io.holdfast.node.message.MessageProperty;
+import io.holdfast.node.request.Operation;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.v1.PublishToExchangeRequest;
+import io.holdfast.v1.PublishToExchangeResponse;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The call PublishToExchange. Any thread. */
+final class PublishOperation implements Operation<PublishToExchangeRequest, PublishToExchangeResponse> {
+    private static final List<String> LABELS =
+            Arrays.stream(MessageProperty.values()).map(MessageProperty::label).toList();
+
+    private final BrokerParts parts;
+
+    PublishOperation(BrokerParts parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public CompletableFuture<PublishToExchangeResponse> run(RequestContext context, PublishToExchangeRequest request) {
+        Message message = new Message(
+                request.getExchange(),
+                request.getRoutingKey(),
+                properties(request.getPropertiesMap()),
+                request.getHeadersMap(),
+                request.getBody());
+        return new Publisher(parts, () -> context, DeclaredNames.namespace(request.getNamespace()), true)
+                .publish(message)
+                .thenApply(fate -> {
+                    parts.metrics().published(fate);
+                    fate.checkNotLost();
+                    return PublishToExchangeResponse.newBuilder()
+                            .setHeader(parts.node().headers().header())
+                            .setRouted(fate == Fate.STORED)
+                            .build();
+                });
+    }
+
+    private static MessageProperties properties(Map<String, String> byLabel) {
+        if (BrokerChannel.DIRECT_REPLY.equals(byLabel.get(MessageProperty.REPLY_TO.label()))) {
+            throw Refusal.invalid("set reply-to to a queue: only a channel of AMQP can get direct replies");
+        }
+        MessageProperties.Builder properties = new MessageProperties.Builder();
+        byLabel.forEach((label, value) -> {
+            if (!LABELS.contains(label)) {
+                throw Refusal.invalid("make '" + label + "' a header: the properties are " + String.join(", ", LABELS));
+            }
+            properties.set(MessageProperty.values()[LABELS.indexOf(label)], value);
+        });
+        return properties.build();
+    }
+}

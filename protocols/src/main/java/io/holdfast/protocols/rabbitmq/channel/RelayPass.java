@@ -1,0 +1,181 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.router.ReplicaRecords;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
+import io.holdfast.record.LogRecord;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One step of a {@link PartitionRelay}: reads some records, and sends their copies to the bound queues. */
+final class RelayPass {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayPass.class);
+
+    /** Of the copies. A pass takes at least one record. */
+    private static final long BYTES_MAX = 1 << 20;
+
+    private final BrokerParts parts;
+    private final SubjectRoutes routes;
+    private final PartitionReplica replica;
+    private final Predicate<Copy> isWanted;
+    private final Courier courier;
+    private final Line line;
+    private final MemoryShare memory;
+    private final List<CompletableFuture<?>> sent = new ArrayList<>();
+    private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
+    private int recordsLeft;
+    private long bytesLeft = BYTES_MAX;
+    private long firstLeftOut = Long.MAX_VALUE;
+
+    /** The first record that a queue has not taken, but may take later. */
+    record Miss(String topic, long offset, boolean isFull) {}
+
+    /** @param misses by the id of the queue's topic */
+    record Result(long nextOffset, Map<Long, Miss> misses) {}
+
+    RelayPass(
+            BrokerParts parts,
+            SubjectRoutes routes,
+            PartitionReplica replica,
+            Predicate<Copy> isWanted,
+            int recordsMax) {
+        this.parts = parts;
+        this.routes = routes;
+        this.replica = replica;
+        this.isWanted = isWanted;
+        recordsLeft = recordsMax;
+        memory = parts.node().memory().share(MemoryUse.RELAYS);
+        courier = parts.newCourier(parts.node()::ownRequest);
+        line = new Line(parts.node().executor());
+    }
+
+    /**
+     * Blocks for the disk.
+     *
+     * @param ranges of the records that are due; the first begins below {@code until}
+     * @throws Refusal if the records cannot be read, or the node has no memory for the first
+     */
+    CompletableFuture<Result> run(List<OffsetRange> ranges, long until) {
+        TopicRow topic =
+                parts.node().state().image().topic(replica.group().group().topicId());
+        long end = Math.min(until, ranges.get(ranges.size() - 1).until());
+        Deque<OffsetRange> ahead = new ArrayDeque<>(ranges);
+        long read = topic == null
+                ? end
+                : ReplicaRecords.read(replica, ranges.get(0).from(), end, (record, offset) -> {
+                    while (ahead.element().until() <= offset) {
+                        ahead.remove();
+                    }
+                    if (recordsLeft <= 0 || bytesLeft <= 0) {
+                        firstLeftOut = Math.min(firstLeftOut, offset);
+                    } else if (offset >= ahead.element().from()) {
+                        relay(topic, record, offset);
+                    }
+                });
+        if (firstLeftOut == ranges.get(0).from()) {
+            throw Refusal.of(ErrorReason.ERROR_REASON_OVERLOADED, "too many records are on their way to bound queues");
+        }
+        Result result = new Result(Math.min(read, firstLeftOut), misses);
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).thenApply(ok -> result);
+    }
+
+    private void relay(TopicRow topic, LogRecord record, long offset) {
+        Subject subject = subject(topic, record);
+        if (subject == null) {
+            return;
+        }
+        LiveMessage message = new LiveMessage(
+                subject,
+                RecordSubjects.replyTo(record.headers()),
+                RecordSubjects.without(record),
+                topic.getName(),
+                LiveMessage.Origin.LOG);
+        CompletableFuture<Fate> all = CompletableFuture.completedFuture(Fate.GONE);
+        try {
+            List<Copy> copies = routes.copies(message).stream().filter(isWanted).toList();
+            if (copies.isEmpty()) {
+                return;
+            }
+            long bytes = MessageSizes.bytes(record, copies.size());
+            if (!memory.tryTake(bytes)) {
+                bytesLeft = 0;
+                firstLeftOut = offset;
+                return;
+            }
+            bytesLeft -= MessageSizes.bytes(record) * copies.size();
+            for (Copy copy : copies) {
+                all = all.thenCombine(send(copy, offset), Fate::and);
+            }
+            all = all.whenComplete((fate, failure) -> memory.release(bytes));
+        } catch (Refusal invalid) {
+            all = CompletableFuture.completedFuture(Fate.UNFIT);
+        }
+        recordsLeft--;
+        sent.add(all.thenAccept(fate -> {
+            parts.metrics().fromSubject(fate);
+            if (fate == Fate.UNFIT) {
+                LOG.warn(
+                        "a bound queue cannot take the record {}/{}@{}, which is too large or invalid for it: read it from its topic",
+                        topic.getName(),
+                        replica.group().group().partition(),
+                        offset);
+            }
+        }));
+    }
+
+    /**
+     * Null unless the topic is or was the home of the subject: the permission to write to a topic opens no other subjects. A record without a
+     * subject has its topic's name, but reaches queues only if the topic lists that.
+     */
+    private @Nullable Subject subject(TopicRow topic, LogRecord record) {
+        Subject subject = RecordSubjects.of(record, topic.getName());
+        if (subject == null || topic.getName().equals(SubjectHomes.FALLBACK)) {
+            return subject;
+        }
+        SubjectHomes homes = parts.node().state().image().homes();
+        Home home = homes.of(subject);
+        boolean isHome = home != null
+                && home.topic().getTopicId() == topic.getTopicId()
+                && (!home.isByName() || RecordSubjects.subject(record.headers()) != null);
+        return isHome || homes.former().of(subject).stream().anyMatch(former -> former.topicId() == topic.getTopicId())
+                ? subject
+                : null;
+    }
+
+    /** A copy for a logged queue that is full or silent is no dead letter and no loss: a later pass repeats it. */
+    private CompletableFuture<Fate> send(Copy copy, long offset) {
+        if (!(copy instanceof Copy.Logged logged)) {
+            return courier.send(line, List.of(copy));
+        }
+        return courier.send(line, List.of(logged.withoutOverflow())).thenApply(fate -> {
+            if (fate.published != Published.NOT_STORED || fate == Fate.UNFIT) {
+                return fate;
+            }
+            misses.merge(
+                    logged.topic().getTopicId(),
+                    new Miss(logged.topic().getName(), offset, fate == Fate.NO_ROOM),
+                    (one, other) -> one.offset < other.offset ? one : other);
+            return Fate.GONE;
+        });
+    }
+}

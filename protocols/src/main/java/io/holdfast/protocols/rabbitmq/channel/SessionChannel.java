@@ -1,0 +1,127 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageProperty;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Joins the publishing and the consuming half of a channel. Direct replies and commits need both. */
+final class SessionChannel implements BrokerChannel {
+    private final BrokerParts parts;
+    private final Publisher publisher;
+    private final ChannelConsumers consumers;
+    private final Consumer<SessionChannel> onClosed;
+    private volatile @Nullable ReplyConsumer replies;
+    /** The commits so far, until their messages are settled. It never fails. */
+    private volatile CompletableFuture<?> committed = CompletableFuture.completedFuture(null);
+
+    private @Nullable CompletableFuture<Void> closed;
+
+    SessionChannel(
+            BrokerParts parts, Publisher publisher, ChannelConsumers consumers, Consumer<SessionChannel> onClosed) {
+        this.parts = parts;
+        this.publisher = publisher;
+        this.consumers = consumers;
+        this.onClosed = onClosed;
+    }
+
+    @Override
+    public CompletableFuture<Published> publish(Message message) {
+        try {
+            return publisher.publish(withReplyAddress(message)).thenApply(parts.metrics()::published);
+        } catch (Refusal refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+    }
+
+    private Message withReplyAddress(Message message) {
+        if (!DIRECT_REPLY.equals(message.properties().text(MessageProperty.REPLY_TO))) {
+            return message;
+        }
+        ReplyConsumer consumer = replies;
+        if (consumer == null || consumer.isCancelled()) {
+            throw Refusal.invalid(
+                    "fast reply consumer does not exist: consume from " + DIRECT_REPLY + " on this channel first");
+        }
+        return message.withProperties(message.properties().with(MessageProperty.REPLY_TO, consumer.address));
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Void> pause() {
+        return publisher.pause();
+    }
+
+    @Override
+    public CompletableFuture<Void> synced() {
+        return CompletableFuture.allOf(publisher.stored(), committed.thenCompose(ok -> consumers.synced()));
+    }
+
+    @Override
+    public CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms terms, MessageReceiver receiver) {
+        if (!queue.equals(DIRECT_REPLY)) {
+            return consumers.consume(queue, terms, receiver);
+        }
+        try {
+            return consumeReplies(receiver);
+        } catch (Refusal refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+    }
+
+    private CompletableFuture<QueueConsumer> consumeReplies(MessageReceiver receiver) {
+        ReplyConsumer earlier = replies;
+        if (earlier != null && !earlier.isCancelled()) {
+            throw Refusal.invalid("reply consumer already set: a channel has one consumer of " + DIRECT_REPLY);
+        }
+        ReplyConsumer consumer =
+                new ReplyConsumer(parts.bus(), receiver, parts.node().executor());
+        replies = consumer;
+        CompletableFuture<Void> announced = parts.bus().announced();
+        publisher.await(announced);
+        return announced.thenApply(ok -> consumer);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Got>> get(String queue) {
+        return consumers.get(queue);
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> commit(List<Message> messages, List<HeldMessage> accepted) {
+        List<HeldMessage> held = List.copyOf(accepted);
+        CompletableFuture<List<Published>> result = CompletableFuture.completedFuture(messages)
+                .thenCompose(all -> publisher.commit(
+                        all.stream().map(this::withReplyAddress).toList(), held))
+                .whenComplete((fates, failure) -> {
+                    (failure == null ? parts.metrics().commits : parts.metrics().failedCommits).inc();
+                    held.forEach(message -> message.settle(failure == null ? Verdict.ACCEPT : Verdict.RELEASE));
+                })
+                .thenApply(
+                        fates -> fates.stream().map(parts.metrics()::published).toList());
+        committed = CompletableFuture.allOf(committed, result.exceptionally(failure -> List.of()));
+        return result;
+    }
+
+    @Override
+    public synchronized CompletableFuture<Void> close() {
+        if (closed == null) {
+            ReplyConsumer consumer = replies;
+            // A release must not overtake the commit that accepts the message.
+            CompletableFuture<Void> released = committed.thenCompose(ok -> consumers.close());
+            closed = CompletableFuture.allOf(
+                            consumer == null ? released : consumer.cancel(), released, publisher.stored())
+                    .thenRun(() -> onClosed.accept(this));
+        }
+        return closed;
+    }
+}

@@ -1,0 +1,90 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.router.BoundQueues;
+import io.holdfast.v1.ErrorReason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the publishers of subjects store their messages in the queues that are bound to {@code amq.topic}. Any thread. */
+final class SubjectQueues implements BoundQueues {
+    private final BrokerParts parts;
+    private final SubjectRoutes routes;
+    private final LogRelay relay;
+
+    SubjectQueues(BrokerParts parts, SubjectRoutes routes, LogRelay relay) {
+        this.parts = parts;
+        this.routes = routes;
+        this.relay = relay;
+    }
+
+    @Override
+    public boolean want(LiveMessage message) {
+        return routes.hasQueues(message);
+    }
+
+    @Override
+    public BoundQueues.Sender open() {
+        return new QueueSender();
+    }
+
+    @Override
+    public void relay(PartitionReplica replica) {
+        relay.wake(replica);
+    }
+
+    @Override
+    public CompletableFuture<Void> relayed(RequestContext context, GroupId partition) {
+        return relay.await(context, partition);
+    }
+
+    private final class QueueSender implements BoundQueues.Sender {
+        private final Line line = new Line(parts.node().executor());
+        private final Courier courier = parts.newCourier(parts.node()::ownRequest);
+
+        @Override
+        public CompletableFuture<Void> send(LiveMessage message) {
+
+            List<Copy> copies;
+            try {
+                copies = new ArrayList<>(routes.copies(message));
+            } catch (Refusal invalid) {
+                return CompletableFuture.failedFuture(invalid);
+            }
+            Limits limits = parts.node().config().limits();
+            boolean isTooLarge = copies.removeIf(copy -> copy instanceof Copy.Logged logged
+                    && message.record().sizeInBytes()
+                            > logged.bytesMax(parts.node().state().image(), limits));
+            return courier.send(line, copies).thenAccept(known -> check(isTooLarge ? known.and(Fate.UNFIT) : known));
+        }
+
+        private void check(Fate fate) {
+            parts.metrics().fromSubject(fate);
+            if (fate == Fate.REFUSED || fate == Fate.NO_ROOM) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_TOPIC_FULL,
+                        "try again later: a queue that is bound to amq.topic is full",
+                        fate == Fate.REFUSED ? Map.of(OVERFLOW, "true") : Map.of());
+            }
+            if (fate == Fate.UNFIT) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                        "send a smaller message: a queue that is bound to amq.topic does not take this one");
+            }
+            fate.checkNotLost();
+        }
+
+        @Override
+        public @Nullable CompletableFuture<Void> pause() {
+            return courier.pause(line);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.holdfast.protocols.rabbitmq.exchange;
+
+import static io.holdfast.v1.Action.ACTION_CONSUME;
+import static io.holdfast.v1.Action.ACTION_CREATE;
+import static io.holdfast.v1.Action.ACTION_DELETE;
+import static io.holdfast.v1.Action.ACTION_DESCRIBE;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.StateMemory;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.topology.BindingKey;
+import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.internal.v1.DeleteExchangeCommand;
+import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.ExchangeAccess;
+import io.holdfast.node.request.Need;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.v1.Binding;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Exchange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Declares and deletes exchanges and bindings for all protocols, with the permissions that each step needs. Methods throw or fail with a
+ * {@link Refusal}. Any thread; no method blocks.
+ */
+final class ExchangeChanges {
+    private final AccessControl access;
+    private final StateMemory memory;
+    private final Topology topology;
+    private final TopologyChanges changes;
+    private volatile Function<RequestContext, CompletableFuture<Void>> relayed =
+            context -> CompletableFuture.completedFuture(null);
+
+    ExchangeChanges(NodeContext node, Topology topology) {
+        this.access = node.access();
+        this.memory = node.memory().state();
+        this.topology = topology;
+        this.changes = topology.changes();
+    }
+
+    void beforeUnbinding(Function<RequestContext, CompletableFuture<Void>> wait) {
+        relayed = wait;
+    }
+
+    CompletableFuture<Exchange> declare(RequestContext context, Exchange asked, boolean isPlanOnly) {
+        DeclarationRules.checkNotDefault(asked.getName());
+        Need create = ExchangeAccess.exchange(ACTION_CREATE, asked.getNamespace(), asked.getName());
+        access.checkQuietly(context, "DeclareExchange", List.of(create));
+        Exchange exchange = DeclarationRules.checked(asked);
+        return changes.run(context, image -> {
+            Exchange existing =
+                    Lookups.namespace(image, exchange.getNamespace()).exchange(exchange.getName());
+            if (existing != null) {
+                DeclarationRules.checkEquivalent(existing, exchange);
+                return new Step.Done<>(existing);
+            }
+            DeclarationRules.checkNotReserved("exchange", exchange.getName());
+            TopologyLimits.checkRoom(image, memory);
+            List<Need> needs = new ArrayList<>(List.of(create));
+            String alternate = DeclarationRules.alternate(exchange);
+            if (alternate != null) {
+                needs.add(ExchangeAccess.exchange(ACTION_CONSUME, exchange.getNamespace(), exchange.getName()));
+                needs.addAll(ExchangeAccess.toForward(exchange.getNamespace(), alternate, null));
+            }
+            access.check(context, "DeclareExchange", needs);
+            return isPlanOnly
+                    ? new Step.Done<>(exchange)
+                    : new Step.Last<>(
+                            TopologyChanges.in(exchange.getNamespace())
+                                    .setCreateExchange(exchange)
+                                    .build(),
+                            reply -> exchange);
+        });
+    }
+
+    CompletableFuture<Exchange> get(RequestContext context, String namespace, String name) {
+        access.check(context, "GetExchange", ExchangeAccess.exchange(ACTION_DESCRIBE, namespace, name));
+        return topology.findExchange(namespace, name);
+    }
+
+    CompletableFuture<Boolean> delete(RequestContext context, String namespace, String name, boolean ifUnused) {
+        DeclarationRules.checkNotDefault(name);
+        DeclarationRules.checkNotReserved("exchange", name);
+        access.check(context, "DeleteExchange", ExchangeAccess.exchange(ACTION_DELETE, namespace, name));
+        return remove(context, !ifUnused && mayGetSubjects(namespace, name), image -> {
+            Namespace found = Lookups.namespace(image, namespace);
+            if (ifUnused && !found.bindingsFrom(name).isEmpty()) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_IN_USE,
+                        "remove its bindings first: " + Lookups.describe("exchange", namespace, name) + " is in use",
+                        Map.of("exchange", name));
+            }
+            return found.exchange(name) == null
+                    ? Step.unchanged()
+                    : Step.change(TopologyChanges.in(namespace)
+                            .setDeleteExchange(DeleteExchangeCommand.newBuilder()
+                                    .setName(name)
+                                    .setIfUnused(ifUnused)));
+        });
+    }
+
+    CompletableFuture<Boolean> bind(RequestContext context, Binding binding, long connection) {
+        List<Need> needs = checked(context, "Bind", binding);
+        return changes.run(context, image -> {
+            Namespace namespace = Lookups.namespace(image, binding.getNamespace());
+            DeclarationRules.checkFits(binding, Lookups.exchange(namespace, binding.getSource()));
+            if (binding.hasQueue()) {
+                checkUsable(context, "Bind", queueOf(image, namespace, binding), connection);
+            } else {
+                Lookups.exchange(namespace, binding.getExchange());
+            }
+            if (namespace.bindings().get(BindingKey.of(binding)) != null) {
+                return Step.unchanged();
+            }
+            TopologyLimits.checkRoom(image, memory);
+            audit(context, "Bind", needs, namespace, binding);
+            return Step.change(TopologyChanges.in(namespace.name()).setBind(binding));
+        });
+    }
+
+    /** A user may send replies to the generated queue of another, but can neither see it nor change its bindings. */
+    private void checkUsable(RequestContext context, String call, DeclaredQueue queue, long connection) {
+        topology.hosts().usable(queue, connection);
+        access.check(context, call, ExchangeAccess.queue(ACTION_DESCRIBE, queue));
+    }
+
+    private static DeclaredQueue queueOf(MetadataImage image, Namespace namespace, Binding binding) {
+        DeclaredQueue queue = Lookups.queueOrGroup(image, namespace.name(), binding.getQueue());
+        if (namespace.queue(binding.getQueue()) == null) {
+            throw Refusal.invalid(
+                    "declare and bind the queue '" + queue.getLogged().getTopic() + "' instead: '" + binding.getQueue()
+                            + "' is a group of that topic, and has no bindings of its own");
+        }
+        return queue;
+    }
+
+    CompletableFuture<Boolean> unbind(RequestContext context, Binding binding, long connection) {
+        List<Need> needs = checked(context, "Unbind", binding);
+        DeclaredQueue known = topology.queue(binding.getNamespace(), binding.getQueue());
+        boolean isDurable = binding.hasExchange() || (known != null && known.hasLogged());
+        return remove(context, isDurable && mayGetSubjects(binding.getNamespace(), binding.getSource()), image -> {
+            Namespace namespace = Lookups.namespace(image, binding.getNamespace());
+            DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
+            if (queue != null && !topology.hosts().hasEnded(queue)) {
+                checkUsable(context, "Unbind", queue, connection);
+            }
+            if (namespace.bindings().get(BindingKey.of(binding)) == null) {
+                return Step.unchanged();
+            }
+            audit(context, "Unbind", needs, namespace, binding);
+            return Step.change(TopologyChanges.in(namespace.name()).setUnbind(binding));
+        });
+    }
+
+    /** @param endsRelay whether records that are on their way from the log may need a binding that the plan removes */
+    private CompletableFuture<Boolean> remove(
+            RequestContext context, boolean endsRelay, Function<MetadataImage, Step<Boolean>> plan) {
+        return endsRelay
+                ? relayed.apply(context).thenCompose(ok -> changes.run(context, plan))
+                : changes.run(context, plan);
+    }
+
+    private boolean mayGetSubjects(String namespace, String exchange) {
+        Namespace root = namespace.equals(DeclaredNames.ROOT) ? topology.view().get(namespace) : null;
+        return root != null && (exchange.equals(ExchangeAccess.SUBJECTS) || root.isDestination(exchange));
+    }
+
+    private List<Need> checked(RequestContext context, String call, Binding binding) {
+        DeclarationRules.check(binding);
+        List<Need> needs = ExchangeAccess.toBind(binding);
+        access.check(context, call, needs);
+        return needs;
+    }
+
+    /** The bindings of temporary queues come and go like subscriptions, and would flood the log. */
+    private void audit(RequestContext context, String call, List<Need> needs, Namespace namespace, Binding binding) {
+        DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
+        if (queue == null || queue.hasLogged()) {
+            access.audit(context, call, needs);
+        }
+    }
+}

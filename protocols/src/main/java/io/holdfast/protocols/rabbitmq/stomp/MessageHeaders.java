@@ -1,0 +1,140 @@
+package io.holdfast.protocols.rabbitmq.stomp;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Utf8;
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import io.holdfast.node.message.IgnoredArguments;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageProperties;
+import io.holdfast.node.message.MessageProperty;
+import io.holdfast.node.message.QueueSettings;
+import io.holdfast.node.message.TypedValues;
+import io.holdfast.v1.TypedValue;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Translates between the headers of frames, and the properties and headers of messages. */
+final class MessageHeaders {
+    private static final int SHORT_BYTES_MAX = 255;
+    private static final int PRIORITY_MAX = 255;
+    private static final String PERSISTENT = "2";
+    /** A smaller value of {@code expires} lies before the year 2001. It is 0 for "never", or a header of the application. */
+    private static final long EXPIRES_MS_MIN = 1_000_000_000_000L;
+
+    private static final MessageProperty[] PROPERTIES = MessageProperty.values();
+    private static final Map<String, MessageProperty> BY_HEADER = byHeader();
+    /** They speak of a frame, not of its message. */
+    private static final Set<String> OF_SEND = Set.of("destination", "content-length", "receipt", "transaction");
+    /** The node writes them, and no header of a message can replace them, not even for a client that trims names. */
+    private static final Set<String> OF_MESSAGE =
+            Set.of("destination", "content-length", "subscription", "message-id", "ack", "redelivered", "user-id", "");
+
+    private MessageHeaders() {}
+
+    private static Map<String, MessageProperty> byHeader() {
+        Map<String, MessageProperty> properties = new LinkedHashMap<>();
+        for (MessageProperty property : PROPERTIES) {
+            properties.put(header(property), property);
+        }
+        properties.remove(header(MessageProperty.CLUSTER_ID));
+        return properties;
+    }
+
+    private static String header(MessageProperty property) {
+        return switch (property) {
+            case DELIVERY_MODE -> "persistent";
+            case MESSAGE_ID -> "amqp-message-id";
+            default -> property.label();
+        };
+    }
+
+    /** @throws StompError if a header is invalid */
+    static Message toMessage(Frame send, Destination destination, long nowMs) {
+        MessageProperties.Builder properties = new MessageProperties.Builder();
+        Map<String, TypedValue> headers = new LinkedHashMap<>();
+        Long ttl = timeToLive(send, nowMs);
+        if (ttl != null) {
+            properties.set(MessageProperty.EXPIRATION, ttl.toString());
+        }
+        send.headers().forEach((name, value) -> {
+            MessageProperty property = BY_HEADER.get(name);
+            if (property != null) {
+                set(properties, property, send, value);
+            } else if (!OF_SEND.contains(name)) {
+                headers.put(checked(name, destination), TypedValues.of(value));
+            }
+        });
+        return new Message(destination.exchange(), destination.key(), properties.build(), headers, send.body());
+    }
+
+    /** From ActiveMQ's header, which has a point in time. */
+    private static @Nullable Long timeToLive(Frame send, long nowMs) {
+        ByteString header = send.headers().get("expires");
+        Long expires = header == null ? null : Longs.tryParse(header.toStringUtf8());
+        return expires == null || expires < EXPIRES_MS_MIN
+                ? null
+                : Math.min(Math.max(0, expires - nowMs), QueueSettings.MILLIS_MAX);
+    }
+
+    private static void set(
+            MessageProperties.Builder properties, MessageProperty property, Frame send, ByteString value) {
+        String name = header(property);
+        if (value.size() > SHORT_BYTES_MAX) {
+            throw StompError.invalidHeader(name, "it may have " + SHORT_BYTES_MAX + " bytes");
+        }
+        switch (property) {
+            case DELIVERY_MODE -> {
+                if (Ascii.equalsIgnoreCase(value.toStringUtf8(), "true")) {
+                    properties.set(property, PERSISTENT);
+                }
+            }
+            case PRIORITY -> properties.set(property, Objects.toString(send.number(name, 0, PRIORITY_MAX)));
+            case TIMESTAMP -> properties.set(property, Objects.toString(send.number(name, 0, Long.MAX_VALUE)));
+            default -> properties.set(property, value);
+        }
+    }
+
+    private static String checked(String name, Destination destination) {
+        if (name.equals("message-id")) {
+            throw StompError.of("Invalid header", "'message-id' is not allowed on 'SEND'. Use 'amqp-message-id'.");
+        }
+        if (name.startsWith("AMQ_SCHEDULED_")) {
+            IgnoredArguments.log(name, "a message to", destination.text());
+        }
+        if (Utf8.encodedLength(name) > SHORT_BYTES_MAX) {
+            throw StompError.invalidHeader(name, "its name may have " + SHORT_BYTES_MAX + " bytes");
+        }
+        return name;
+    }
+
+    /** Adds the properties and the headers. A property replaces a header with the same name. */
+    static void write(Message message, FrameWriter frame) {
+        MessageProperties properties = message.properties();
+        BY_HEADER.forEach((name, property) -> {
+            ByteString value = properties.bytes(property);
+            if (value == null) {
+                return;
+            }
+            switch (property) {
+                case DELIVERY_MODE -> frame.header(name, Boolean.toString(PERSISTENT.equals(value.toStringUtf8())));
+                case REPLY_TO -> frame.header(name, Destination.ofReplyAddress(value.toStringUtf8()));
+                default -> frame.header(name, value);
+            }
+        });
+        message.headers().forEach((name, value) -> {
+            MessageProperty property = BY_HEADER.get(name);
+            if (OF_MESSAGE.contains(name.strip()) || (property != null && properties.bytes(property) != null)) {
+                return;
+            }
+            if (value.hasText()) {
+                frame.header(name, value.getText());
+            } else {
+                frame.header(name, TypedValues.describe(value));
+            }
+        });
+    }
+}

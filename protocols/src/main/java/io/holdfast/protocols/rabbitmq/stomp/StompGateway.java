@@ -1,0 +1,56 @@
+package io.holdfast.protocols.rabbitmq.stomp;
+
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.CommandGateway;
+import io.holdfast.node.gateway.ContentMemory;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayMetrics;
+import io.holdfast.node.gateway.OpenConnections;
+import io.holdfast.node.gateway.WebSocketUse;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
+import java.util.List;
+
+/** Serves clients that speak STOMP, on its own port and over WebSocket. */
+public final class StompGateway implements CommandGateway {
+    private static final WebSocketUse WEB_SOCKET =
+            new WebSocketUse(List.of("v12.stomp", "v11.stomp", "v10.stomp", "stomp"), true);
+
+    private final Shared shared;
+    private final OpenConnections<StompConnection> connections;
+
+    /**
+     * What all connections share.
+     *
+     * @param bodyBytesMax no queue takes a larger body; the broker checks the exact limit
+     */
+    record Shared(BrokerSession.Opener broker, int bodyBytesMax, ContentMemory memory, GatewayMetrics metrics) {}
+
+    public StompGateway(GatewayContext gateway) {
+        this(new Shared(
+                gateway.broker(),
+                gateway.config().limits().bodyBytesMax(),
+                gateway.contentMemory(),
+                gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway())));
+    }
+
+    StompGateway(Shared shared) {
+        this.shared = shared;
+        this.connections = new OpenConnections<>(shared.metrics().connections());
+    }
+
+    @Override
+    public CommandConnection.Protocol connected(CommandConnection connection) {
+        return connections.add(connection, new StompConnection(connection, shared, connections::isDraining));
+    }
+
+    @Override
+    public WebSocketUse webSocket() {
+        return WEB_SOCKET;
+    }
+
+    @Override
+    public void drain() {
+        connections.drain(StompConnection::drain);
+    }
+}

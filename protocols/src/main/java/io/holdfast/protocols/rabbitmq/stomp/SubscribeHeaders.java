@@ -1,0 +1,90 @@
+package io.holdfast.protocols.rabbitmq.stomp;
+
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.Credit;
+import io.holdfast.node.message.IgnoredArguments;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a client wants the messages of a subscription.
+ *
+ * @param id null if the client has given none, as version 1.0 allows
+ */
+record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mode, ConsumerTerms terms) {
+    /** ActiveMQ obeys them, and RabbitMQ does not. */
+    private static final List<String> IGNORED =
+            List.of("selector", "browser", "activemq.noLocal", "activemq.retroactive", "activemq.exclusive");
+
+    private static final int ID_CHARACTERS_MAX = 1_024;
+
+    enum AckMode {
+        AUTO,
+        /** An ACK or NACK also counts for all earlier messages of the subscription. */
+        CUMULATIVE,
+        INDIVIDUAL
+    }
+
+    /** @throws StompError if a header is invalid */
+    static SubscribeHeaders of(Frame frame) {
+        Destination destination = Destination.of(frame);
+        for (String name : ConsumerTerms.OF_STREAMS) {
+            if (isSet(frame, name)) {
+                throw StompError.invalidHeader(name, ConsumerTerms.INSTEAD_OF_STREAMS);
+            }
+        }
+        IGNORED.stream()
+                .filter(name -> isSet(frame, name))
+                .forEach(name -> IgnoredArguments.log(name, "a subscription to", destination.text()));
+        String id = frame.text("id");
+        if (id != null && id.startsWith(Destination.Kind.TEMP_QUEUE.prefix)) {
+            throw StompError.of("Invalid id", "SUBSCRIBE 'id' may not start with /temp-queue/");
+        }
+        if (id != null && id.length() > ID_CHARACTERS_MAX) {
+            throw StompError.invalidHeader("id", "it may have " + ID_CHARACTERS_MAX + " characters");
+        }
+        AckMode mode = mode(Objects.requireNonNullElse(frame.text("ack"), "auto"));
+        int prefetch = number(frame, "prefetch-count", "activemq.prefetchSize", 0);
+        List<Credit> credits =
+                mode == AckMode.AUTO ? List.of() : List.of(new Credit(prefetch == 0 ? Credit.UNLIMITED : prefetch));
+        int priority = number(frame, "x-priority", "activemq.priority", Integer.MIN_VALUE);
+        String name = id == null ? destination.text() : id;
+        return new SubscribeHeaders(id, destination, mode, new ConsumerTerms(name, false, priority, credits));
+    }
+
+    private static boolean isSet(Frame frame, String name) {
+        String value = frame.text(name);
+        return value != null && !value.isBlank() && !value.equalsIgnoreCase("false");
+    }
+
+    /** For the subscription that the header {@code reply-to} makes. */
+    static SubscribeHeaders ofReplies(Destination destination) {
+        String id = destination.text();
+        return new SubscribeHeaders(id, destination, AckMode.AUTO, new ConsumerTerms(id, false, 0, List.of()));
+    }
+
+    private static AckMode mode(String header) {
+        return switch (header) {
+            case "auto" -> AckMode.AUTO;
+            case "client" -> AckMode.CUMULATIVE;
+            case "client-individual" -> AckMode.INDIVIDUAL;
+            default -> throw StompError.invalidHeader("ack", "write auto, client or client-individual");
+        };
+    }
+
+    /** 0 if both headers are absent. */
+    private static int number(Frame frame, String ofRabbitMq, String ofActiveMq, int min) {
+        Long number = frame.number(frame.has(ofRabbitMq) ? ofRabbitMq : ofActiveMq, min, Integer.MAX_VALUE);
+        return number == null ? 0 : number.intValue();
+    }
+
+    /** What identifies the subscription in its connection, in words for errors. */
+    String key() {
+        return key(id, destination.text());
+    }
+
+    static String key(@Nullable String id, @Nullable String destination) {
+        return id == null ? "destination='" + destination + "'" : "id='" + id + "'";
+    }
+}

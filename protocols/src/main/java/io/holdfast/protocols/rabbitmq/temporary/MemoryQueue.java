@@ -1,0 +1,392 @@
+package io.holdfast.protocols.rabbitmq.temporary;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.QueueSettings;
+import io.holdfast.protocols.rabbitmq.exchange.Lookups;
+import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.QueueDeclaration;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A temporary queue on its own node: it gives its {@link QueueContents} to its consumers. Nothing survives the process. Any thread. Each call
+ * is one step under the lock; receivers, publishers and other queues are called after it, so that no two queues are ever locked together.
+ */
+final class MemoryQueue implements QueueAccess {
+    /** How long the publishers of a queue that fills up wait for its consumers, at most. */
+    static final long PUBLISHER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Publishers do not wait for consumers that have settled nothing for so long. */
+    static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** Of the offers that a consumer has not taken yet. */
+    private static final long WINDOW_BYTES = 1 << 20;
+
+    private static final CompletableFuture<Boolean> STORED = CompletableFuture.completedFuture(true);
+    private static final CompletableFuture<Boolean> FULL = CompletableFuture.completedFuture(false);
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final QueueDeclaration declaration;
+    private final @Nullable Duration expires;
+    private final QueueClock clock;
+    private final QueueMemory.Share memory;
+    private final DeadLetters deadLetters;
+    private final Alarm alarm;
+    private final Runnable whenAbandoned;
+    private final CompletableFuture<Void> undeclared = new CompletableFuture<>();
+
+    // Guarded by this object.
+    private final QueueContents contents;
+    private final Turns<Taker> takers;
+    private List<Runnable> afterStep = new ArrayList<>();
+    private long usedAt;
+    private long progressAt;
+    private boolean isClosed;
+    /** Publishers whose messages are stored wait for it. */
+    private @Nullable CompletableFuture<Boolean> drained;
+
+    private long drainedBy = Entry.NEVER;
+
+    /** @param whenAbandoned runs once if the queue ends by itself: it has lost its last consumer, was not used, or is closed as empty */
+    MemoryQueue(QueueDeclaration declaration, String user, QueueSurroundings node, Runnable whenAbandoned) {
+        QueueSettings settings = QueueSettings.of(declaration);
+        this.declaration = declaration;
+        this.whenAbandoned = whenAbandoned;
+        expires = settings.expires();
+        clock = node.clock();
+        memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
+        deadLetters = new DeadLetters(declaration, settings, memory, node);
+        contents = new QueueContents(settings, memory, deadLetters);
+        takers = new Turns<>(declaration.getName(), settings.isSingleActiveConsumer());
+        usedAt = clock.now();
+        alarm = new Alarm(clock, this::advance);
+    }
+
+    /** Does what is due, and sets the timer. The owner calls it once at the start. */
+    void advance() {
+        change(now -> {});
+    }
+
+    @Override
+    public CompletableFuture<Boolean> add(Message message, Duration delay) {
+        return step(now -> {
+            if (!contents.add(message, delay, now)) {
+                return FULL;
+            }
+            if (!slowsPublishers(now)) {
+                return STORED;
+            }
+            if (drained == null) {
+                drained = new CompletableFuture<>();
+                drainedBy = now + PUBLISHER_WAIT_NANOS;
+            }
+            return drained;
+        });
+    }
+
+    private boolean slowsPublishers(long now) {
+        return takers.size() > 0 && now - progressAt < STUCK_NANOS && memory.isFilling();
+    }
+
+    @Override
+    public CompletableFuture<Subscription> subscribe(
+            boolean isExclusive, int priority, int room, Subscription.Sink sink) {
+        return step(now -> {
+            Taker taker = new Taker(sink, room);
+            takers.add(taker, isExclusive, priority);
+            progressAt = now;
+            takers.setRoom(taker, taker.hasRoom());
+            return CompletableFuture.completedFuture(taker);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Optional<HeldMessage>> get() {
+        return step(now -> {
+            usedAt = now;
+            return CompletableFuture.completedFuture(
+                    Optional.ofNullable(contents.hold()).map(Loan::new));
+        });
+    }
+
+    @Override
+    public CompletableFuture<QueueCounts> counts(boolean isUse) {
+        return step(now -> {
+            usedAt = isUse ? now : usedAt;
+            return CompletableFuture.completedFuture(QueueCounts.newBuilder()
+                    .setReady(contents.ready())
+                    .setHeld(contents.held())
+                    .setConsumers(takers.size())
+                    .setUnusedFor(Durations.fromNanos(takers.size() > 0 ? 0 : now - usedAt))
+                    .build());
+        });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> closeIf(boolean isUnused, boolean isEmpty) {
+        return step(now -> {
+            boolean ends = (!isUnused || takers.size() == 0) && (!isEmpty || contents.ready() == 0);
+            if (ends) {
+                abandon();
+            }
+            return CompletableFuture.completedFuture(ends);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Long> purge() {
+        return step(now -> CompletableFuture.completedFuture(contents.purge()));
+    }
+
+    /**
+     * Drops the messages and ends the consumers, because the declaration is gone or cannot be removed now. Until then, calls on an abandoned
+     * queue wait with their refusal, so that their clients can declare the name again at once.
+     */
+    void close() {
+        change(now -> end());
+        undeclared.complete(null);
+    }
+
+    private void end() {
+        isClosed = true;
+        contents.drop();
+        alarm.cancel();
+        for (Taker taker : takers.all()) {
+            takers.remove(taker);
+            afterStep.add(() -> taker.sink.ended(notFound()));
+        }
+        freePublishers();
+    }
+
+    private void abandon() {
+        end();
+        afterStep.add(whenAbandoned);
+    }
+
+    private Refusal notFound() {
+        return Lookups.noQueue(declaration.getNamespace(), declaration.getName());
+    }
+
+    private void change(LongConsumer action) {
+        run(now -> {
+            action.accept(now);
+            return DONE;
+        });
+    }
+
+    private <T> CompletableFuture<T> step(LongFunction<CompletableFuture<T>> action) {
+        CompletableFuture<T> result = run(action);
+        return result != null ? result : undeclared.thenCompose(gone -> CompletableFuture.failedFuture(notFound()));
+    }
+
+    /** Null if the queue has ended, and the action did not run. */
+    private <T> @Nullable CompletableFuture<T> run(LongFunction<CompletableFuture<T>> action) {
+        CompletableFuture<T> result = null;
+        List<Runnable> effects = List.of();
+        synchronized (this) {
+            long now = clock.now();
+            if (!isClosed) {
+                catchUp(now);
+            }
+            if (!isClosed) {
+                try {
+                    result = action.apply(now);
+                } catch (Refusal refusal) {
+                    result = CompletableFuture.failedFuture(refusal);
+                }
+            }
+            if (!isClosed) {
+                finishStep(now);
+            }
+            if (!afterStep.isEmpty()) {
+                effects = afterStep;
+                afterStep = new ArrayList<>();
+            }
+        }
+        deadLetters.send();
+        effects.forEach(Runnable::run);
+        return result;
+    }
+
+    /** A late timer changes no result. */
+    private void catchUp(long now) {
+        contents.trim(now);
+        while (contents.admitDue(now)) {
+            deliver(now);
+        }
+        if (unusedDeadline() <= now) {
+            abandon();
+        }
+    }
+
+    private long unusedDeadline() {
+        return expires == null || takers.size() > 0 ? Entry.NEVER : usedAt + expires.toNanos();
+    }
+
+    private void finishStep(long now) {
+        deliver(now);
+        if (drained != null && (drainedBy <= now || !slowsPublishers(now))) {
+            freePublishers();
+        }
+        alarm.ringBy(Math.min(contents.nextDeadline(), Math.min(unusedDeadline(), drainedBy)));
+    }
+
+    private void deliver(long now) {
+        Taker woken = null;
+        while (contents.ready() > 0) {
+            Taker taker = takers.next();
+            Entry entry = taker == null ? null : contents.hold();
+            if (taker == null || entry == null) {
+                break;
+            }
+            taker.offer(new Loan(entry));
+            if (taker != woken) {
+                woken = taker;
+                afterStep.add(taker.sink::wake);
+            }
+        }
+        contents.trim(now);
+    }
+
+    private void freePublishers() {
+        CompletableFuture<Boolean> waiting = drained;
+        if (waiting != null) {
+            afterStep.add(() -> waiting.complete(true));
+        }
+        drained = null;
+        drainedBy = Entry.NEVER;
+    }
+
+    /** A consumer, as the queue knows it. */
+    private final class Taker implements Subscription {
+        private final Sink sink;
+        private final Deque<Loan> untaken = new ArrayDeque<>();
+        private long untakenBytes;
+        private int round;
+        private long taken;
+        private int room;
+
+        Taker(Sink sink, int room) {
+            this.sink = sink;
+            this.room = room;
+        }
+
+        boolean hasRoom() {
+            return untaken.size() < room && untakenBytes < WINDOW_BYTES;
+        }
+
+        void offer(Loan loan) {
+            untaken.add(loan);
+            untakenBytes += loan.entry.bytes;
+            takers.setRoom(this, hasRoom());
+            sink.offer(round, loan);
+        }
+
+        @Override
+        public void allow(int newRound, long newTaken, int newRoom) {
+            change(now -> {
+                hasTaken(newTaken);
+                if (newRound != round) {
+                    takeBack(now);
+                }
+                round = newRound;
+                room = newRoom;
+                takers.setRoom(this, hasRoom());
+            });
+        }
+
+        private void hasTaken(long total) {
+            for (; taken < total && !untaken.isEmpty(); taken++) {
+                untakenBytes -= untaken.remove().entry.bytes;
+            }
+        }
+
+        private void takeBack(long now) {
+            for (Loan loan : untaken) {
+                if (loan.end()) {
+                    contents.takeBack(loan.entry, now);
+                }
+            }
+            untaken.clear();
+            untakenBytes = 0;
+        }
+
+        @Override
+        public CompletableFuture<Void> served() {
+            return DONE;
+        }
+
+        @Override
+        public CompletableFuture<Void> cancel(long total) {
+            CompletableFuture<Void> left = run(now -> {
+                hasTaken(total);
+                takeBack(now);
+                if (takers.remove(this)) {
+                    usedAt = now;
+                    if (takers.size() == 0 && declaration.getAutoDelete()) {
+                        abandon();
+                        return undeclared;
+                    }
+                }
+                return DONE;
+            });
+            return left == null ? DONE : left;
+        }
+    }
+
+    /** One delivery of a message. */
+    private final class Loan implements OfferedMessage {
+        private final Entry entry;
+        private final int deliveryCount;
+        private boolean hasEnded;
+
+        Loan(Entry entry) {
+            this.entry = entry;
+            deliveryCount = entry.deliveries;
+        }
+
+        /** True the first time. With the lock of the queue. */
+        boolean end() {
+            boolean isFirst = !hasEnded;
+            hasEnded = true;
+            return isFirst;
+        }
+
+        @Override
+        public Message message() {
+            return entry.message;
+        }
+
+        @Override
+        public int deliveryCount() {
+            return deliveryCount;
+        }
+
+        @Override
+        public void countUntil(CompletableFuture<Void> sent) {
+            if (entry.isLarge()) {
+                memory.keepUntil(entry, sent);
+            }
+        }
+
+        @Override
+        public void settle(Verdict verdict) {
+            change(now -> {
+                if (end()) {
+                    progressAt = now;
+                    contents.settle(entry, verdict, now);
+                }
+            });
+        }
+    }
+}

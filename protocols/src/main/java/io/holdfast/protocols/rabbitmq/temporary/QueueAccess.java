@@ -1,0 +1,29 @@
+package io.holdfast.protocols.rabbitmq.temporary;
+
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.Message;
+import io.holdfast.v1.QueueCounts;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One temporary queue, on this node or behind a link. Any thread; the calls of one thread take effect in their order. Futures fail with
+ * QUEUE_NOT_FOUND when the queue has ended.
+ */
+interface QueueAccess {
+    /** False if the queue has reached a limit of its declaration. Fails with OVERLOADED if no memory is left. */
+    CompletableFuture<Boolean> add(Message message, Duration delay);
+
+    /** @param room how many messages the sink can take at first */
+    CompletableFuture<Subscription> subscribe(boolean isExclusive, int priority, int room, Subscription.Sink sink);
+
+    CompletableFuture<Optional<HeldMessage>> get();
+
+    CompletableFuture<QueueCounts> counts(boolean isUse);
+
+    /** Ends the queue if it meets the conditions: no consumers, no ready messages, or both. */
+    CompletableFuture<Boolean> closeIf(boolean isUnused, boolean isEmpty);
+
+    CompletableFuture<Long> purge();
+}

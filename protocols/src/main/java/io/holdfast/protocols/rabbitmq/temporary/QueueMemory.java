@@ -1,0 +1,171 @@
+package io.holdfast.protocols.rabbitmq.temporary;
+
+import com.google.common.collect.MapMaker;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.config.TemporaryLimits;
+import io.holdfast.node.subject.live.FanoutMemory;
+import io.holdfast.node.subject.live.ReferenceCounts;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the heap of all messages in the temporary queues of a node: ready, held, delayed and dead ones. A large message counts in each of
+ * its queues, but once for the node. Any thread.
+ *
+ * <p>The last eighth of the node's memory is a reserve. Small queues can use half of it, and almost empty ones three quarters. A tenant, which
+ * is a user in a namespace, can use it while it has less than remains free.
+ */
+final class QueueMemory {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueMemory.class);
+    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A queue up to this size can use the reserve. So replies still arrive when other queues have filled the node. */
+    private static final long SMALL_QUEUE_BYTES = 64 << 10;
+
+    private static final long ALMOST_EMPTY_BYTES = 4 << 10;
+    /** The reserve is this part of the node's limit. */
+    private static final int RESERVE_DIVISOR = 8;
+
+    private final TemporaryLimits limits;
+    private final QueueClock clock;
+    private final TemporaryMetrics metrics;
+    private final FanoutMemory node;
+    private final BooleanSupplier mayShare;
+    private final Map<List<String>, Tenant> tenants =
+            new MapMaker().weakValues().makeMap();
+    private final AtomicLong nextWarning = new AtomicLong();
+
+    /** @param mayShare false while links cannot share messages: the copies that they make would have no limit */
+    QueueMemory(
+            TemporaryLimits limits,
+            MemoryShare share,
+            BooleanSupplier mayShare,
+            QueueClock clock,
+            TemporaryMetrics metrics) {
+        this.limits = limits;
+        this.clock = clock;
+        this.metrics = metrics;
+        this.mayShare = mayShare;
+        node = new FanoutMemory(share.limitTo(limits.nodeBytesMax()), clock::now);
+        metrics.gauge("bytes", node::used);
+    }
+
+    /** Counts for one tenant, and for the node. */
+    private final class Tenant {
+        private final AtomicLong bytes = new AtomicLong();
+        private final ReferenceCounts contents = new ReferenceCounts();
+
+        void take(Entry entry) {
+            long own = entry.isLarge() ? Entry.MESSAGE_BYTES : entry.bytes;
+            bytes.addAndGet(own);
+            node.take(own);
+            if (entry.isLarge()) {
+                bytes.addAndGet(contents.add(entry.content) ? entry.contentBytes() : 0);
+                node.take(entry.content, entry.contentBytes());
+            }
+        }
+
+        void release(Entry entry) {
+            release(entry.isLarge() ? Entry.MESSAGE_BYTES : entry.bytes);
+            if (entry.isLarge()) {
+                bytes.addAndGet(contents.remove(entry.content) ? -entry.contentBytes() : 0);
+                node.release(entry.content, entry.contentBytes());
+            }
+        }
+
+        void release(long own) {
+            bytes.addAndGet(-own);
+            node.release(own);
+        }
+    }
+
+    /** The part of one queue. */
+    final class Share {
+        private final String queue;
+        private final Tenant tenant;
+        private final AtomicLong queueBytes = new AtomicLong();
+
+        Share(String namespace, String user, String queue) {
+            this.queue = queue;
+            tenant = tenants.computeIfAbsent(List.of(namespace, user), first -> new Tenant());
+        }
+
+        boolean mayShare() {
+            return mayShare.getAsBoolean();
+        }
+
+        /** One thread at a time. Counts and reports a refusal. */
+        boolean take(Entry entry) {
+            if (queueBytes.get() + entry.bytes > limits.queueBytesMax()) {
+                refused(Setting.TEMPORARY_QUEUE_MEMORY);
+                return false;
+            }
+            node.growIfFilling();
+            if (!fitsNode(entry)) {
+                refused(Setting.TEMPORARY_NODE_MEMORY);
+                return false;
+            }
+            tenant.take(entry);
+            queueBytes.addAndGet(entry.bytes);
+            return true;
+        }
+
+        private boolean fitsNode(Entry entry) {
+            long used = node.used();
+            if (used == 0) {
+                return entry.bytes <= limits.nodeBytesMax();
+            }
+            long added = entry.isLarge() && node.holders(entry.content) > 0 ? Entry.MESSAGE_BYTES : entry.bytes;
+            long capacity = node.capacity();
+            long reserve = capacity / RESERVE_DIVISOR;
+            long before = queueBytes.get();
+            long keptFree = before + added <= ALMOST_EMPTY_BYTES
+                    ? reserve / 4
+                    : before <= SMALL_QUEUE_BYTES ? reserve / 2 : reserve;
+            return capacity - used - added >= Math.min(keptFree, tenant.bytes.get() + added);
+        }
+
+        private void refused(Setting limit) {
+            metrics.refusedForMemory.inc();
+            long due = nextWarning.get();
+            long now = clock.now();
+            if (now >= due && nextWarning.compareAndSet(due, now + WARNING_NANOS)) {
+                LOG.warn(
+                        "temporary queue '{}' refuses messages: consume them faster, use a durable queue, or raise {}",
+                        queue,
+                        limit.key());
+            }
+        }
+
+        void giveBack(Entry entry) {
+            queueBytes.addAndGet(-entry.bytes);
+            tenant.release(entry);
+        }
+
+        /** For entries that are not large. */
+        void giveBack(long bytes) {
+            queueBytes.addAndGet(-bytes);
+            tenant.release(bytes);
+        }
+
+        /** The entry counts for the node until then, even if it leaves the queue. */
+        void keepUntil(Entry entry, CompletableFuture<Void> end) {
+            tenant.take(entry);
+            end.thenRun(() -> tenant.release(entry));
+        }
+
+        /** Whether publishers should wait for the consumers: the queue, or a large queue's node, is more than half full. */
+        boolean isFilling() {
+            long bytes = queueBytes.get();
+            return bytes > limits.queueBytesMax() / 2
+                    || (bytes > SMALL_QUEUE_BYTES * RESERVE_DIVISOR && node.used() > node.capacity() / 2);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.node.message.ConsumerConnection;
+import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.Message;
+import io.holdfast.node.message.MessageProperties;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A broker whose calls complete when a test says so. */
+public final class ScriptedBroker {
+    /** What has taken effect, in short. */
+    public final List<String> calls = new ArrayList<>();
+
+    public final List<CompletableFuture<BrokerSession.Published>> publishes = new ArrayList<>();
+    /** Of declarations, consumers and commits. */
+    public final List<CompletableFuture<Object>> requests = new ArrayList<>();
+
+    public CompletableFuture<Void> pause;
+    public ConsumerTerms terms;
+    public MessageReceiver receiver;
+
+    public final BrokerSession session = new BrokerSession() {
+        @Override
+        public Declarations declarations() {
+            return (Declarations) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Declarations.class},
+                    (proxy, method, arguments) -> request(method.getName() + " "
+                            + arguments[0].toString().strip().replace('\n', ' ')));
+        }
+
+        @Override
+        public BrokerChannel newChannel(ConsumerConnection connection) {
+            return new Channel();
+        }
+
+        @Override
+        public CompletableFuture<Void> close() {
+            return CompletableFuture.completedFuture(null);
+        }
+    };
+
+    @SuppressWarnings("unchecked") // the test completes it with the right type
+    private <T> CompletableFuture<T> request(String call) {
+        calls.add(call);
+        CompletableFuture<Object> result = new CompletableFuture<>();
+        requests.add(result);
+        return (CompletableFuture<T>) (CompletableFuture<?>) result;
+    }
+
+    public CompletableFuture<Object> lastRequest() {
+        return requests.get(requests.size() - 1);
+    }
+
+    public HeldMessage held(String name, int bodyBytes) {
+        return new HeldMessage() {
+            @Override
+            public Message message() {
+                return new Message(
+                        "", name, MessageProperties.NONE, Map.of(), ByteString.copyFrom(new byte[bodyBytes]));
+            }
+
+            @Override
+            public int deliveryCount() {
+                return 1;
+            }
+
+            @Override
+            public void settle(Verdict verdict) {
+                calls.add(verdict + " " + name);
+            }
+        };
+    }
+
+    private final class Channel implements BrokerChannel {
+        @Override
+        public CompletableFuture<BrokerSession.Published> publish(Message message) {
+            calls.add("publish " + message.routingKey());
+            CompletableFuture<BrokerSession.Published> result = new CompletableFuture<>();
+            publishes.add(result);
+            return result;
+        }
+
+        @Override
+        public CompletableFuture<Void> pause() {
+            return pause == null || pause.isDone() ? null : pause;
+        }
+
+        @Override
+        public CompletableFuture<Void> synced() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms asked, MessageReceiver to) {
+            terms = asked;
+            receiver = to;
+            return request("consume " + queue);
+        }
+
+        @Override
+        public CompletableFuture<Optional<Got>> get(String queue) {
+            return request("get " + queue);
+        }
+
+        @Override
+        public CompletableFuture<List<BrokerSession.Published>> commit(
+                List<Message> messages, List<HeldMessage> accepted) {
+            return request("commit "
+                    + messages.stream().map(Message::routingKey).toList() + " "
+                    + accepted.stream().map(held -> held.message().routingKey()).toList());
+        }
+
+        @Override
+        public CompletableFuture<Void> close() {
+            calls.add("close");
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+}

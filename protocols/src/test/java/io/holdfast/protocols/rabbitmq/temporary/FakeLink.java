@@ -1,0 +1,64 @@
+package io.holdfast.protocols.rabbitmq.temporary;
+
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.internal.v1.UseRequest;
+import io.holdfast.internal.v1.UseResponse;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** A link from another node to a {@link FakeNode}. Nothing travels until the test says so. */
+final class FakeLink {
+    final GuestLink guest;
+    final HostLink host;
+    final MemoryShare guestMemory = MemoryShare.of(128 << 20);
+    long guestIndex;
+
+    private final Queue<Runnable> work = new ArrayDeque<>();
+    private boolean isCut;
+
+    FakeLink(FakeNode node) {
+        guest = new GuestLink(
+                1, wire(this::toHost), () -> guestIndex, node::linksShareMessages, guestMemory, work::add);
+        host = new HostLink(wire(this::toGuest), node.queues, node, work::add);
+    }
+
+    private void toHost(UseRequest request) {
+        host.received(request);
+    }
+
+    private void toGuest(UseResponse response) {
+        guest.received(response);
+    }
+
+    private <M> Wire<M> wire(Consumer<M> other) {
+        return new Wire<>() {
+            @Override
+            public void send(M message) {
+                if (!isCut) {
+                    work.add(() -> other.accept(message));
+                }
+            }
+
+            @Override
+            public void close() {
+                if (!isCut) {
+                    guest.end();
+                    host.end();
+                }
+            }
+        };
+    }
+
+    /** Neither end hears of the other any more. */
+    void cut() {
+        isCut = true;
+    }
+
+    /** Carries all that both ends have to say. */
+    void carry() {
+        while (!work.isEmpty()) {
+            work.remove().run();
+        }
+    }
+}
