@@ -42,8 +42,10 @@ class ResumedTlsIT {
                 HoldfastClient admin = cluster.connect()) {
             admin.security().createUser(USER, null, List.of("administrator"));
             Client client = Race.win(Duration.ofSeconds(2), time -> {
-                Client created =
-                        create(cluster, cluster.certificates(), time.plusSeconds(1)); // certificates have whole seconds
+                Duration life = time.plusSeconds(1); // certificates have whole seconds
+                Client created = read(
+                        cluster,
+                        CertificateAuthority.open(cluster.certificates()).createClient(USER, life));
                 assertThat(served(cluster, created)).containsExactly(true, true);
                 return created;
             });
@@ -61,17 +63,21 @@ class ResumedTlsIT {
                 HoldfastClient admin = cluster.connect()) {
             admin.security().createUser(USER, null, List.of("administrator"));
 
-            Client client = create(cluster, other, Duration.ofDays(1));
+            Path folder = CertificateAuthority.open(other).createClient(USER, Duration.ofDays(1));
             Path trusted = CertificateFiles.find(
                             cluster.certificates(),
                             HostAndPort.fromString(cluster.address(1)).getHost())
                     .authority();
             String own = Files.readString(trusted);
             Files.writeString(trusted, own + Files.readString(other.resolve("ca.crt")));
+            // A client that came too early would resume a session in which it has shown no certificate.
             RunningCluster.await(
                     "the second authority",
                     PATIENCE,
-                    () -> !served(cluster, client).contains(false));
+                    () -> !served(cluster, read(cluster, folder)).contains(false));
+            Client client = read(cluster, folder);
+            assertThat(served(cluster, client)).containsExactly(true, true);
+
             Files.writeString(trusted, own);
             RunningCluster.await(
                     "the refusal", PATIENCE, () -> !served(cluster, client).contains(true));
@@ -79,15 +85,19 @@ class ResumedTlsIT {
         }
     }
 
-    private static Client create(EmbeddedCluster cluster, Path authority, Duration life) throws Exception {
-        Path folder = CertificateAuthority.open(authority).createClient(USER, life);
-        Identity identity = Identity.read(folder.resolve("client.crt"), folder.resolve("client.key"));
-        SslContextBuilder tls = SslContextBuilder.forClient()
-                .keyManager(identity.key(), identity.chain())
-                .trustManager(cluster.certificates().resolve("ca.crt").toFile());
-        return new Client(
-                (JdkSslContext) GrpcSslContexts.configure(tls, SslProvider.JDK).build(),
-                identity.certificate().getNotAfter().toInstant());
+    private static Client read(EmbeddedCluster cluster, Path folder) {
+        try {
+            Identity identity = Identity.read(folder.resolve("client.crt"), folder.resolve("client.key"));
+            SslContextBuilder tls = SslContextBuilder.forClient()
+                    .keyManager(identity.key(), identity.chain())
+                    .trustManager(cluster.certificates().resolve("ca.crt").toFile());
+            return new Client(
+                    (JdkSslContext)
+                            GrpcSslContexts.configure(tls, SslProvider.JDK).build(),
+                    identity.certificate().getNotAfter().toInstant());
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Whether a new connection is served, by the port of a gateway and by that of gRPC. */
