@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
@@ -86,6 +87,15 @@ final class Connections implements AutoCloseable {
         ManagedChannel channel = channels.computeIfAbsent(address, this::open);
         if (closed) {
             channel.shutdownNow();
+        }
+        return channel;
+    }
+
+    /** The same for a call that is not retried. If the last attempt to connect has failed, the call waits for a new one. */
+    ManagedChannel afresh(String address) {
+        ManagedChannel channel = to(address);
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.enterIdle();
         }
         return channel;
     }

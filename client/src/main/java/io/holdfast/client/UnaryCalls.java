@@ -68,7 +68,7 @@ final class UnaryCalls {
     /** Asks only this node, and waits at most 2 s for the answer. */
     <S extends AbstractBlockingStub<S>, T> T ask(String address, Function<Channel, S> service, Function<S, T> request) {
         try {
-            return request.apply(service.apply(connections.to(address)).withDeadlineAfter(2, TimeUnit.SECONDS));
+            return request.apply(service.apply(connections.afresh(address)).withDeadlineAfter(2, TimeUnit.SECONDS));
         } catch (StatusRuntimeException e) {
             throw GrpcErrors.of(e);
         }
